@@ -101,10 +101,19 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
             throw failure;
         }
         printer.end(next, Optional.empty());
-        if (place.isPresent() && isOneObject()) {
-            place.get().printed(next, entries, true);
+        return place.isPresent() && isOneObject() ? confirm(place.get()) : ExitCode.OK.status();
+    }
+
+    /** The object on standard output is whole: there is no room for an error there. */
+    private int confirm(SlotPlace place) {
+        try {
+            place.printed(next, entries, true);
+            return ExitCode.OK.status();
+        } catch (RuntimeException e) {
+            CommandFailure failure = ErrorReport.failure(e, spec.commandLine().getErr());
+            output().note("log tail: what was printed is not confirmed to slot " + slot + ": " + failure.getMessage());
+            return failure.code().status();
         }
-        return ExitCode.OK.status();
     }
 
     /** Of no use to its reader before it has ended. */
