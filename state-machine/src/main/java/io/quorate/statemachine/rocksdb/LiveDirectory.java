@@ -1,15 +1,14 @@
 package io.quorate.statemachine.rocksdb;
 
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.wal.io.FileLocks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
@@ -40,9 +39,8 @@ final class LiveDirectory implements AutoCloseable {
             throw new StateStoreException(directory + " holds " + found.get(0).getFileName() + " but no " + MARKER
                     + ": it is no live directory of a replica, and is not wiped; give an empty or a new directory");
         }
-        FileChannel channel = FileChannel.open(marker, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel = lock(directory, marker);
         try {
-            lock(directory, channel);
             channel.write(ByteBuffer.wrap(MARKER_TEXT), 0);
             LiveDirectory live = new LiveDirectory(directory, channel);
             live.wipe();
@@ -53,15 +51,13 @@ final class LiveDirectory implements AutoCloseable {
         }
     }
 
-    private static void lock(Path directory, FileChannel channel) throws IOException {
-        FileLock lock;
+    private static FileChannel lock(Path directory, Path marker) throws IOException {
         try {
-            lock = channel.tryLock();
+            return FileLocks.tryLock(marker)
+                    .orElseThrow(
+                            () -> new StateStoreException(directory + " is in use by another process: stop it first"));
         } catch (OverlappingFileLockException e) {
             throw new StateStoreException(directory + " is in use by another store of this process", e);
-        }
-        if (lock == null) {
-            throw new StateStoreException(directory + " is in use by another process: stop it first");
         }
     }
 
