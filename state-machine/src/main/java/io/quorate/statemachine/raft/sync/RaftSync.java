@@ -108,7 +108,9 @@ public final class RaftSync {
     public void install(Parameters parameters) {
         GrpcServices.Customizer present = Optional.ofNullable(GrpcConfigKeys.Server.servicesCustomizer(parameters))
                 .orElseGet(GrpcServices.Customizer::getDefaultInstance);
-        GrpcServices.Customizer owners = present instanceof Gated earlier ? earlier.owners : present;
+        // One that is on no port yet belongs to a server that is still to be built with these parameters, and stays.
+        GrpcServices.Customizer owners =
+                present instanceof Gated earlier && earlier.sync.onPort ? earlier.owners : present;
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, new Gated(owners, this));
     }
 
