@@ -1,10 +1,9 @@
 package io.quorate.statemachine.raft;
 
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /** Tells an entry of the Raft log that is damaged from one that could not be read just now. Pure. */
@@ -15,10 +14,10 @@ final class LogDamage {
     static boolean isCauseOf(RaftLogIOException failure) {
         boolean damaged = failure.getCause() == null;
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-            boolean passes = cause instanceof FileNotFoundException // purged meanwhile, or too many files are open
-                    || cause instanceof FileSystemException // the same
+            boolean passes = cause instanceof NoSuchFileException // purged meanwhile
                     || cause instanceof ClosedChannelException // by an interrupt
-                    || cause instanceof InterruptedIOException;
+                    || cause instanceof InterruptedIOException
+                    || String.valueOf(cause.getMessage()).contains("Too many open files");
             if (passes) {
                 return false;
             }

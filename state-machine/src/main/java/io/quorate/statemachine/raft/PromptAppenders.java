@@ -16,6 +16,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
@@ -53,6 +54,10 @@ public final class PromptAppenders implements RpcType {
         /** A quiet follower's sender sleeps for as long; it is woken where it is needed earlier. */
         private static final long SLEEP_MILLIS = 5_000;
 
+        /** Between two looks whether there is a checkpoint. */
+        private static final long CHECKPOINT_MILLIS = 100;
+
+        private final RatisStateMachineAdapter machine;
         private final AwaitForSignal signal;
         private final SharedHeartbeats heartbeats;
         private final Led led;
@@ -65,6 +70,7 @@ public final class PromptAppenders implements RpcType {
         PromptAppender(
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower, SharedHeartbeats heartbeats) {
             super(division, leader, follower);
+            this.machine = (RatisStateMachineAdapter) division.getStateMachine();
             this.signal = new StickySignal(this, Duration.ZERO);
             this.heartbeats = heartbeats;
             this.led = new Led(
@@ -98,22 +104,34 @@ public final class PromptAppenders implements RpcType {
             }
         }
 
+        private boolean lacksUnreadable() {
+            return machine.events().isUnreadable(getFollower().getNextIndex());
+        }
+
         /** See {@link UnreadableLog}. */
+        @Override
+        public SnapshotInfo shouldInstallSnapshot() {
+            SnapshotInfo needed = super.shouldInstallSnapshot();
+            if (needed != null || !lacksUnreadable()) {
+                return needed;
+            }
+            SnapshotInfo latest = machine.getLatestSnapshot();
+            return latest == null || machine.events().isUnreadable(latest.getIndex() + 1) ? null : latest;
+        }
+
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
+            long next = getFollower().getNextIndex();
             try {
-                return super.newAppendEntriesRequest(callId, heartbeat);
+                return super.newAppendEntriesRequest(callId, heartbeat || lacksUnreadable());
             } catch (RaftLogIOException e) {
-                boolean purged = getRaftLog().getTermIndex(getFollower().getNextIndex()) == null;
-                if (LogDamage.isCauseOf(e)
-                        && !purged
-                        && isRunning()
-                        && getServer().getStateMachine() instanceof RatisStateMachineAdapter machine) {
+                boolean purged = getRaftLog().getTermIndex(next) == null;
+                if (LogDamage.isCauseOf(e) && !purged && isRunning()) {
                     machine.events()
-                            .logUnreadable(PeerId.parse(getFollower().getId().toString()), e);
+                            .logUnreadable(PeerId.parse(getFollower().getId().toString()), next, e);
                 }
-                throw e;
+                throw e; // Ratis begins anew with this follower
             }
         }
 
@@ -125,6 +143,9 @@ public final class PromptAppenders implements RpcType {
         @Override
         public long getWaitTimeMs() {
             long wait = super.getWaitTimeMs();
+            if (lacksUnreadable()) {
+                return Math.max(wait, CHECKPOINT_MILLIS);
+            }
             return wait > 0 && isQuiet() ? Math.max(wait, SLEEP_MILLIS) : wait;
         }
 

@@ -148,7 +148,7 @@ final class RatisShard implements HostedShard, GroupEvents {
                 new LogTailer(view, state, committed, cold, shared.executors().readers());
         this.shipping = new LogShipping(context, appends, tailer, primary);
         this.standstill = new StandstillWatch(view, state, health, this::parked, this::healed);
-        this.unreadable = new UnreadableLog(view, membership, shared.executors().workers());
+        this.unreadable = new UnreadableLog(view, () -> checkpoint(ShardCheckpoints.PATIENCE));
         this.agreement = new VersionAgreement(view, descriptor.groupId(), shared.peers(), state);
     }
 
@@ -327,8 +327,13 @@ final class RatisShard implements HostedShard, GroupEvents {
     }
 
     @Override
-    public void logUnreadable(PeerId follower, Exception failure) {
-        unreadable.found(follower, failure);
+    public void logUnreadable(PeerId follower, long next, Exception failure) {
+        unreadable.found(follower, next, failure);
+    }
+
+    @Override
+    public boolean isUnreadable(long index) {
+        return unreadable.has(index);
     }
 
     @Override

@@ -44,7 +44,6 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     /** Between two looks whether logs and applications move. */
     private static final long WATCH_SECONDS = 1;
 
-    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(1);
     /** What opening a shard may take on a disk that was full. */
     private static final long REOPEN_BYTES = 16 << 20;
 
@@ -342,7 +341,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     }
 
     private void checkpoint(ShardLives.Served hosted) {
-        hosted.shard().checkpoint(CHECKPOINT_TIMEOUT).whenComplete((lsn, failure) -> {
+        hosted.shard().checkpoint(ShardCheckpoints.PATIENCE).whenComplete((lsn, failure) -> {
             if (failure != null) {
                 ShardId shard = hosted.shard().descriptor().shard();
                 log.warn("[{}/{}] checkpoint failed; tried again later", config.self(), shard, failure);

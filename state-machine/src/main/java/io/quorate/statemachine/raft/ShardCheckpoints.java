@@ -13,6 +13,9 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 
 /** Makes checkpoints of one shard's replica, and lets the Raft log behind them go. */
 final class ShardCheckpoints {
+    /** For Ratis to look at its log. */
+    static final Duration PATIENCE = Duration.ofMinutes(1);
+
     /** From when Ratis has decided to purge until its log thread has done it. */
     private static final long PURGE_SECONDS = 1;
 

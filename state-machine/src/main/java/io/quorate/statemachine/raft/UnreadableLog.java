@@ -1,89 +1,60 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.identity.Rebuilding;
-import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
-import io.quorate.wal.log.Membership;
-import java.io.File;
-import java.time.Duration;
-import java.util.Comparator;
-import java.util.Map;
+import io.quorate.wal.log.Lsn;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
-import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A leader whose disk does not give back what a follower lacks: Ratis would try to read it for ever, and tell nobody. It says so, and hands
- * the lead over to the voter that has committed most. Where nobody takes it, it is tried again a minute later; where it comes back, since
- * others are no better, this replica keeps it: it still commits what is new. Thread-safe.
+ * A leader whose disk does not give back what a follower lacks: Ratis would try to read it for ever, and tell nobody. It says so, and sends
+ * the follower a checkpoint instead, which has all that can be lost so: entries leave the memory once they are applied. Thread-safe.
  */
 final class UnreadableLog {
     private static final Logger log = LoggerFactory.getLogger(UnreadableLog.class);
-    private static final Duration HAND_OVER = Duration.ofSeconds(10);
-    private static final long AGAIN_MINUTES = 1;
 
     private final RaftView view;
-    private final Membership membership;
-    private final Executor worker;
-    private final Executor later;
-    private final AtomicBoolean found = new AtomicBoolean();
-    private volatile Optional<String> problem = Optional.empty();
+    private final Supplier<CompletableFuture<Lsn>> checkpoint;
+    /** Entries up to this index are not read any more; -1 as long as all can be. */
+    private final AtomicLong upTo = new AtomicLong(-1);
 
-    /** @param worker where leadership is handed over */
-    UnreadableLog(RaftView view, Membership membership, Executor worker) {
+    private volatile String what = "";
+
+    /** @param checkpoint makes one, without blocking; where it fails, the next regular one serves as well */
+    UnreadableLog(RaftView view, Supplier<CompletableFuture<Lsn>> checkpoint) {
         this.view = view;
-        this.membership = membership;
-        this.worker = worker;
-        this.later = CompletableFuture.delayedExecutor(AGAIN_MINUTES, TimeUnit.MINUTES, Runnable::run);
+        this.checkpoint = checkpoint;
     }
 
-    /** Called for each try of Ratis, on its threads; does not block. */
-    void found(PeerId follower, Exception failure) {
-        if (!found.compareAndSet(false, true)) {
+    /** @param next the first that the follower lacks; it or one soon behind it could not be read */
+    void found(PeerId follower, long next, Exception failure) {
+        if (upTo.getAndAccumulate(next, Math::max) >= next) {
             return;
         }
-        File directory = view.division().getRaftStorage().getStorageDir().getRoot();
-        String what = "what " + follower + " lacks cannot be read here: " + failure;
-        log.error("[{}] {}; hands the lead over if another voter can take it", view.self(), what, failure);
-        problem = Optional.of(what + ". " + Rebuilding.steps(directory.toPath()));
-        try {
-            worker.execute(() -> handOver(follower));
-        } catch (RejectedExecutionException closed) {
-            log.debug("[{}] the host is closed", view.self(), closed);
-        }
+        String found = "what " + follower + " lacks from index " + next + " on cannot be read here: " + failure;
+        log.error("[{}] {}; it is sent a checkpoint instead", view.self(), found, failure);
+        what = found;
+        checkpoint.get().whenComplete((lsn, failed) -> {
+            if (failed != null) {
+                log.warn("[{}] {} waits for the next checkpoint", view.self(), follower, failed);
+            }
+        });
     }
 
-    private void handOver(PeerId follower) {
-        Map<String, Long> committed = view.open().map(RaftServer.Division::getCommitInfos).stream()
-                .flatMap(infos -> infos.stream())
-                .collect(Collectors.toMap(
-                        info -> info.getServer().getId().toStringUtf8(), CommitInfoProto::getCommitIndex));
-        Optional<Peer> heir = view.peers().stream()
-                .filter(peer -> peer.role().votes()
-                        && !peer.id().equals(follower)
-                        && !peer.id().equals(view.self()))
-                .max(Comparator.comparing(
-                        peer -> committed.getOrDefault(peer.id().toString(), -1L)));
-        heir.map(peer -> membership.transferLeadership(peer.id(), HAND_OVER))
-                .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("no other voter")))
-                .whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        log.warn("[{}] keeps the lead for now: {}", view.self(), failure.getMessage());
-                        later.execute(() -> found.set(false));
-                    }
-                });
+    boolean has(long index) {
+        return index <= upTo.get();
     }
 
-    /** What cannot be read, and what to do; empty if nothing has shown. */
+    /** What cannot be read, and what to do; empty if nothing has shown, or the log begins behind it by now. */
     Optional<String> problem() {
-        return problem;
+        Optional<RaftServer.Division> open = view.open();
+        return open.filter(division -> has(division.getRaftLog().getStartIndex()))
+                .map(division -> division.getRaftStorage().getStorageDir().getRoot())
+                .map(directory -> what + ". " + Rebuilding.steps(directory.toPath()));
     }
 }

@@ -47,8 +47,9 @@ class DamagedLogTest {
         return new InProcessCluster(directory, List.of(Ledger::new), DamagedLogTest::rememberingLittle);
     }
 
+    /** Whatever the others have on their disks. */
     @Test
-    void whoCannotReadItsLogLeavesTheLeadToSomebodyWhoCanAndSaysSo() throws IOException {
+    void whoLacksWhatItsLeaderCannotReadIsSentTheState() throws IOException {
         try (InProcessCluster cluster = cluster()) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             String away = cluster.follower(shard);
@@ -59,44 +60,19 @@ class DamagedLogTest {
 
             cluster.start(away);
 
-            Awaitility.await("another leader").atMost(PATIENCE).until(() -> !cluster.awaitLeader(shard)
-                    .equals(damaged));
-            awaitComplaint(cluster, damaged, shard);
+            Awaitility.await("complaint").atMost(PATIENCE).untilAsserted(() -> assertThat(
+                            cluster.shard(damaged, shard).status().health())
+                    .hasValueSatisfying(why -> assertThat(why).contains("cannot be read here", "move the whole")));
             fill(cluster.leader(shard), 10);
             Replicas.assertEqualState(cluster, shard);
+            assertThat(cluster.awaitLeader(shard)).isEqualTo(damaged);
+
+            fill(cluster.leader(shard), 100);
+            cluster.leader(shard).checkpoint(PATIENCE).join();
+            Awaitility.await("the damage is purged")
+                    .atMost(PATIENCE)
+                    .until(() -> cluster.shard(damaged, shard).status().health().isEmpty());
         }
-    }
-
-    @Test
-    void whereNobodyCanReadItTheOthersGoOn() throws IOException {
-        try (InProcessCluster cluster = cluster()) {
-            ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            String away = cluster.follower(shard);
-            cluster.stop(away);
-            fill(cluster.leader(shard), 200);
-            List<String> damaged = cluster.runningNodes().stream()
-                    .filter(node -> !node.equals(away))
-                    .toList();
-            for (String node : damaged) {
-                changeAByte(cluster.directory(node));
-            }
-
-            cluster.start(away);
-
-            damaged.forEach(node -> awaitComplaint(cluster, node, shard));
-            Awaitility.await("a leader that stays").atMost(PATIENCE).until(() -> {
-                long epoch = cluster.leader(shard).status().epoch();
-                Thread.sleep(5_000);
-                return cluster.leader(shard).status().epoch() == epoch;
-            });
-            fill(cluster.leader(shard), 10);
-        }
-    }
-
-    private static void awaitComplaint(InProcessCluster cluster, String node, ShardDescriptor shard) {
-        Awaitility.await(node + " says what is wrong").atMost(PATIENCE).untilAsserted(() -> assertThat(
-                        cluster.shard(node, shard).status().health())
-                .hasValueSatisfying(why -> assertThat(why).contains("cannot be read here", "move the whole")));
     }
 
     /** In the second segment: the first may be in the follower's log. */
