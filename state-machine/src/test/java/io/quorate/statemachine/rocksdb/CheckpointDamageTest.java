@@ -266,6 +266,7 @@ class CheckpointDamageTest {
             assertThatThrownBy(() -> States.all(store.view(Keyspace.USER)))
                     .isInstanceOf(StateStoreException.class)
                     .hasMessageContaining(live.toString())
+                    .hasMessageFindingMatch("\\d+\\.sst")
                     .hasMessageContaining("Restart the node first")
                     .hasMessageContaining("To rebuild this node from the others");
         }

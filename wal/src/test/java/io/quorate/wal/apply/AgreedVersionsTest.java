@@ -21,6 +21,7 @@ import io.quorate.wal.log.VersionSupport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -115,5 +116,18 @@ class AgreedVersionsTest {
                     .isThrownBy(() -> LogVersions.decode(Bytes.wrap(damaged)));
         }
         assertThatExceptionOfType(CorruptFormatException.class).isThrownBy(() -> LogVersions.decode(Bytes.EMPTY));
+    }
+
+    @Test
+    void versionsThatAreCutOrRandomAreRefused() {
+        byte[] intact = new LogVersions(3, 70_000).encode().toArray();
+        for (int length = 0; length < intact.length; length++) {
+            byte[] random = new byte[intact.length];
+            new Random(length).nextBytes(random);
+            System.arraycopy(intact, 0, random, 0, length / 2);
+            for (Bytes bytes : List.of(Bytes.wrap(intact, 0, length), Bytes.wrap(random))) {
+                assertThatExceptionOfType(CorruptFormatException.class).isThrownBy(() -> LogVersions.decode(bytes));
+            }
+        }
     }
 }

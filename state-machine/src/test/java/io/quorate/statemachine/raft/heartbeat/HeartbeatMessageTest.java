@@ -58,4 +58,16 @@ class HeartbeatMessageTest {
             assertThat(refused).hasMessageContaining("heartbeat");
         }
     }
+
+    @Property
+    void anyAnswerIsReadOrRefused(@ForAll byte[] bytes, @ForAll boolean ofThisVersion) {
+        if (ofThisVersion && bytes.length > 0) {
+            bytes[0] = 1;
+        }
+        try {
+            assertThat(bytes).startsWith(HeartbeatMessage.encodeAnswer(HeartbeatMessage.decodeAnswer(bytes)));
+        } catch (CorruptFormatException refused) {
+            assertThat(refused).hasMessageContaining("heartbeat");
+        }
+    }
 }

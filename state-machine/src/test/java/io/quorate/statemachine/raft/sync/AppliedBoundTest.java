@@ -8,6 +8,9 @@ import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,5 +95,21 @@ class AppliedBoundTest {
         assertThatThrownBy(() -> AppliedBound.settle(current, 9, FIRST))
                 .isInstanceOf(CorruptFormatException.class)
                 .hasMessageContaining("has 3 bytes");
+    }
+
+    @Test
+    void aFileThatIsCutOrRandomIsRefused() throws IOException {
+        Path file = current.resolve(AppliedBound.FILE_NAME);
+        AppliedBound.open(current, FIRST);
+        byte[] intact = Files.readAllBytes(file);
+        for (int length = 0; length < intact.length; length++) {
+            byte[] random = new byte[intact.length];
+            new Random(length).nextBytes(random);
+            System.arraycopy(intact, 0, random, 0, length / 2);
+            for (byte[] bytes : List.of(Arrays.copyOf(intact, length), random)) {
+                Files.write(file, bytes);
+                assertThatThrownBy(() -> AppliedBound.open(current, FIRST)).isInstanceOf(CorruptFormatException.class);
+            }
+        }
     }
 }

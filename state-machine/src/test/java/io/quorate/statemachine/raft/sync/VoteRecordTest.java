@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.AlphaChars;
+import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.NumericChars;
 import net.jqwik.api.constraints.StringLength;
@@ -72,5 +73,15 @@ class VoteRecordTest {
                 .isInstanceOf(CorruptFormatException.class)
                 .hasMessageContaining("version 2")
                 .hasMessageContaining("knows version 1");
+    }
+
+    @Property
+    void randomBytesBehindAnyBeginningOfAVoteAreRefused(@ForAll @IntRange(max = 16) int kept, @ForAll byte[] rest) {
+        byte[] vote = new VoteRecord(3, "n1").encode().array();
+        ByteBuffer bytes = ByteBuffer.allocate(kept + rest.length)
+                .put(vote, 0, kept)
+                .put(rest)
+                .flip();
+        assertThatThrownBy(() -> VoteRecord.decode(bytes)).isInstanceOf(CorruptFormatException.class);
     }
 }
