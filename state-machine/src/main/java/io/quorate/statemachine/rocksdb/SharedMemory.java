@@ -46,6 +46,12 @@ final class SharedMemory implements AutoCloseable {
     /** Tables of the first level that are merged at once, since each time the next level may have to be written again. */
     private static final int MERGED_TABLES = 16;
 
+    /**
+     * RocksDB's own size of the level that they are merged into. It is given room for twice as much as they have: where it has less than they,
+     * they are merged before they are so many, and once more at once.
+     */
+    private static final long LEAST_BASE_BYTES = 256L << 20;
+
     private static final int OPEN_TABLES = 512;
 
     /** How hard RocksDB looks for what its cache holds of a table that is gone. Has no setter in Java. */
@@ -108,6 +114,7 @@ final class SharedMemory implements AutoCloseable {
                 .setLevelZeroSlowdownWritesTrigger(3 * MERGED_TABLES)
                 .setLevelZeroStopWritesTrigger(4 * MERGED_TABLES)
                 .setCompressionPerLevel(COMPRESSION_BY_LEVEL)
+                .setMaxBytesForLevelBase(Math.max(LEAST_BASE_BYTES, 2 * MERGED_TABLES * memory.shardWriteBufferBytes()))
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setBlockCache(blocks)
                         .setCacheIndexAndFilterBlocks(true)
