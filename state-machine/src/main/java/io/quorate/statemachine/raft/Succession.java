@@ -4,6 +4,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -12,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -109,7 +111,7 @@ final class Succession {
         int turn = heirs.indexOf(view.self());
         if (turn >= 0) {
             Agreement agreement = new Agreement(dead.get(), view.term());
-            later(turn * TURN_MILLIS, () -> agreement.ask(TIMES));
+            agreement.askBehind(heirs.subList(0, turn));
         }
     }
 
@@ -127,7 +129,27 @@ final class Succession {
             this.term = term;
         }
 
-        void ask(int times) {
+        /** Nobody waits for the turn of one that has less of the log, as followers that no commit waited for have. */
+        void askBehind(List<PeerId> earlier) {
+            AtomicBoolean asked = new AtomicBoolean();
+            Runnable inTurn = () -> {
+                if (asked.compareAndSet(false, true)) {
+                    ask(TIMES);
+                }
+            };
+            AtomicInteger turn = new AtomicInteger(earlier.size());
+            later(turn.get() * TURN_MILLIS, inTurn);
+            earlier.stream()
+                    .map(view.members().peers()::get)
+                    .filter(Objects::nonNull)
+                    .forEach(peer -> peers.logState(peer, group, -1).thenAccept(its -> {
+                        if (its.flushedIndex() < view.logState(-1).flushedIndex()) {
+                            later(turn.decrementAndGet() * TURN_MILLIS, inTurn);
+                        }
+                    }));
+        }
+
+        private void ask(int times) {
             boolean still = view.leader().map(Peer::id).filter(leader::equals).isPresent();
             if (!still || view.term() != term || begun.get()) {
                 return;

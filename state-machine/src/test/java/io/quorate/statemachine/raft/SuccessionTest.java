@@ -9,6 +9,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,23 @@ class SuccessionTest {
         all.get(11).answer().complete(true);
         sayThatTheOtherHas(999);
         Awaitility.await("a campaign").atMost(PATIENCE).until(() -> !campaigns.isEmpty());
+    }
+
+    /** Of so many that their turns would last longer than anybody waits here. */
+    @Test
+    void nobodyWaitsForTheTurnsOfThoseThatHaveLess() {
+        int earlier = 500;
+        group.become(Stream.concat(IntStream.range(0, earlier).mapToObj(i -> "a-" + i), Stream.of("a", "b"))
+                .toArray(String[]::new));
+        group.follow("b");
+        succession.nodeGone(ADDRESS);
+        Awaitility.await("questions").atMost(PATIENCE).until(() -> peers.open().size() == earlier);
+        assertThat(peers.openForLeader()).isEmpty();
+
+        sayThatTheOtherHas(999);
+
+        Awaitility.await("its turn").atMost(PATIENCE).until(() -> !peers.openForLeader()
+                .isEmpty());
     }
 
     @Test
