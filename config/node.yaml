@@ -39,6 +39,10 @@ http: 127.0.0.1:7101
 # hundred shards in a process; a leader that falls silent is replaced after 2 to 3 s, one whose process ends mostly as fast as ever).
 # preset: lan
 
+# Followers that no commit waits for, those behind the fastest majority, are sent their entries at most once in this time.
+# That saves messages and fsyncs; an append takes up to as much longer when a follower of that majority stalls. 0ms sends all at once.
+# sendDelay: 10ms
+
 # Caches and write buffers of all shards together; while the disk is behind, up to 1.6 times as much.
 # memory: 224MiB
 

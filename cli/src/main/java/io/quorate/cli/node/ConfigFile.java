@@ -74,6 +74,8 @@ public final class ConfigFile {
                 "promoteStandbysAfter", DurationText.within(DaemonConfig.LEAST_SILENCE, DaemonConfig.MOST_SILENCE));
         Duration drain = root.optional("drain", DurationText.within(DaemonConfig.LEAST_DRAIN, DaemonConfig.MOST_DRAIN))
                 .orElse(DaemonConfig.DEFAULT_DRAIN);
+        Duration sendDelay = root.optional("sendDelay", DurationText.within(Duration.ZERO, preset.mostSendDelay()))
+                .orElse(preset.sendDelay());
         Limits limits = root.section("limits")
                 .flatMap(section -> limits(section, preset))
                 .orElse(preset.limits());
@@ -100,7 +102,8 @@ public final class ConfigFile {
                 archiveKey,
                 s3,
                 promoteStandbysAfter,
-                drain));
+                drain,
+                sendDelay));
     }
 
     private static ListenAddress bindable(String text) {

@@ -28,6 +28,7 @@ import java.util.Optional;
  * @param s3 how archives in S3 are reached
  * @param promoteStandbysAfter silence of their primaries after which standbys take their place, 15 s to 24 h; empty for never
  * @param drain for how long a stop may hand over what the node leads, 1 ms to 1 h
+ * @param sendDelay as {@link io.quorate.statemachine.raft.RatisSettings#sendDelay}
  */
 public record DaemonConfig(
         NodeId node,
@@ -46,7 +47,8 @@ public record DaemonConfig(
         Optional<Path> archiveKey,
         S3Access s3,
         Optional<Duration> promoteStandbysAfter,
-        Duration drain) {
+        Duration drain,
+        Duration sendDelay) {
     static final long DEFAULT_MEMORY = 224L << 20;
     static final long LEAST_MEMORY = 32L << 20;
     static final long MOST_MEMORY = 1L << 40;

@@ -85,7 +85,7 @@ public final class NodeDaemon implements AutoCloseable {
                 config.dataDirectory(),
                 engine,
                 applications,
-                config.preset().raft(config.limits()),
+                config.preset().raft(config.limits()).withSendDelay(config.sendDelay()),
                 config.checkpoints().interval(),
                 config.checkpoints().logBytes(),
                 config.diskReserveBytes(),

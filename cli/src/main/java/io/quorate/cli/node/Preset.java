@@ -3,6 +3,7 @@ package io.quorate.cli.node;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
@@ -51,6 +52,14 @@ public enum Preset {
     /** The largest entry that may be asked for. */
     long mostEntryBytes() {
         return raft.appenderBytes() - AROUND;
+    }
+
+    Duration sendDelay() {
+        return raft.sendDelay();
+    }
+
+    Duration mostSendDelay() {
+        return Duration.ofMillis(raft.electionTimeoutMin().toMillis() / 4);
     }
 
     /** Settings of Raft that take what the limits promise. */

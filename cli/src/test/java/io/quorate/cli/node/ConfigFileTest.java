@@ -66,6 +66,7 @@ class ConfigFileTest {
                 memory: 1GiB
                 diskReserve: 1GiB
                 drain: 250ms
+                sendDelay: 0ms
                 promoteStandbysAfter: 90s
                 tls:
                   certificate: n1.crt
@@ -88,6 +89,7 @@ class ConfigFileTest {
         assertThat(config.memoryBytes()).isEqualTo(1L << 30);
         assertThat(config.diskReserveBytes()).isEqualTo(1 << 30);
         assertThat(config.drain()).isEqualTo(Duration.ofMillis(250));
+        assertThat(config.sendDelay()).isZero();
         assertThat(config.promoteStandbysAfter()).contains(Duration.ofSeconds(90));
         assertThat(config.tls()).hasValueSatisfying(tls -> {
             assertThat(tls.privateKey()).isEqualTo(directory.resolve("n1.key"));
@@ -158,6 +160,7 @@ class ConfigFileTest {
                 "limits: many        | 'limits' is a section",
                 "shippingKey: none   | none cannot be read",
                 "archiveKey: n.yaml  | n.yaml cannot be read",
+                "sendDelay: 1s       | and 37ms",
                 "s3: {endpoint: x}   | 'x' is no address such as https://s3.example.org",
             })
     void aBadSettingIsNamedByItsLine(String line, String message) {

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.topology.PeerId;
 import io.quorate.wal.log.AppendOutcome;
 import java.util.List;
 
@@ -20,14 +19,6 @@ interface GroupEvents {
 
     /** This replica applies or logs nothing any more: it must not lead. */
     void parked();
-
-    /** A follower lacks entries from an index on that this replica lists and cannot read. */
-    default void logUnreadable(PeerId follower, long next, Exception failure) {}
-
-    /** Whether what follows from this index on is to be sent as state, see {@link UnreadableLog}. */
-    default boolean isUnreadable(long index) {
-        return false;
-    }
 
     /** This replica was parked and applies again: it may lead. */
     void healed();

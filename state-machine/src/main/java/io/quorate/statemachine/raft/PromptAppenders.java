@@ -2,9 +2,9 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
-import io.quorate.topology.PeerId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -12,6 +12,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
@@ -24,7 +25,8 @@ import org.apache.ratis.util.Timestamp;
 /**
  * Ratis' gRPC, with senders to followers that miss no new entry (one that is told of it while it looks whether there is any would sleep
  * until its next heartbeat, see {@link StickySignal}), and that leave heartbeats to {@link SharedHeartbeats} while there is nothing else to
- * say. Ratis finds this class by its name.
+ * say. What no commit waits for they hold back for a moment ({@link RatisSettings#sendDelay}), but not until the next heartbeat, as Ratis
+ * does with word of a commit. Ratis finds this class by its name.
  */
 public final class PromptAppenders implements RpcType {
     /** Gives the servers that are built with these parameters what their senders share. */
@@ -48,16 +50,20 @@ public final class PromptAppenders implements RpcType {
         };
     }
 
-    private static final class PromptAppender extends GrpcLogAppender implements SharedHeartbeats.Follower {
+    private static final class PromptAppender extends GrpcLogAppender
+            implements SharedHeartbeats.Follower, Senders.Sender {
         /** Between two of Ratis' own heartbeats: they keep its connection alive, and tell what all members have committed. */
         private static final long OWN_MILLIS = 30_000;
         /** A quiet follower's sender sleeps for as long; it is woken where it is needed earlier. */
         private static final long SLEEP_MILLIS = 5_000;
 
-        /** Between two looks whether there is a checkpoint. */
-        private static final long CHECKPOINT_MILLIS = 100;
+        /** A request of this size is not made cheaper by more entries; and who is far behind gets no others, so is never held back. */
+        private static final int LARGE_BYTES = 256 << 10;
 
-        private final RatisStateMachineAdapter machine;
+        /** The most that one may have. */
+        private final long requestBytes;
+
+        private final Senders senders;
         private final AwaitForSignal signal;
         private final SharedHeartbeats heartbeats;
         private final Led led;
@@ -66,11 +72,21 @@ public final class PromptAppenders implements RpcType {
         private volatile Timestamp shared;
         /** The last answer that was not. */
         private volatile Timestamp own;
+        /** Nothing is held back beyond it, and the sender does not sleep past it. */
+        private volatile long heldUntilNanos = System.nanoTime();
+        /** The follower was sent word of commits up to this index. Where that is lost, the next heartbeat has it again. */
+        private volatile long toldIndex = -1;
+        /** As last seen; guarded by this. */
+        private Thrift.Progress progress = new Thrift.Progress(-1, System.nanoTime());
 
         PromptAppender(
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower, SharedHeartbeats heartbeats) {
             super(division, leader, follower);
-            this.machine = (RatisStateMachineAdapter) division.getStateMachine();
+            RatisStateMachineAdapter machine = (RatisStateMachineAdapter) division.getStateMachine();
+            this.senders = ((RatisShard) machine.events()).senders();
+            this.requestBytes = RaftServerConfigKeys.Log.Appender.bufferByteLimit(
+                            division.getRaftServer().getProperties())
+                    .getSize();
             this.signal = new StickySignal(this, Duration.ZERO);
             this.heartbeats = heartbeats;
             this.led = new Led(
@@ -84,28 +100,63 @@ public final class PromptAppenders implements RpcType {
         @Override
         public void start() {
             heartbeats.add(this);
+            senders.add(this);
             super.start();
             if (!isRunning()) { // stopped by a group that was closed as it came to lead, before it was added
                 heartbeats.remove(this);
+                senders.remove(this);
             }
         }
 
         @Override
         public CompletableFuture<LifeCycle.State> stopAsync() {
             heartbeats.remove(this);
+            senders.remove(this);
             return super.stopAsync();
         }
 
         /** Ratis calls it at each reply and each commit, too, most often for nothing: a switch of threads each time. */
         @Override
         public void notifyLogAppender() {
-            if (shouldSendAppendEntries()) {
+            progress(); // notes when a reply came
+            if (shouldSendAppendEntries() && !holdsEntries() && !lacksUnreadable()) {
                 super.notifyLogAppender();
             }
         }
 
+        @Override
+        public synchronized Thrift.Progress progress() {
+            long matched = getFollower().getMatchIndex();
+            if (matched != progress.matchIndex()) {
+                progress = new Thrift.Progress(matched, System.nanoTime());
+            }
+            return progress;
+        }
+
+        private boolean mayHold() {
+            return System.nanoTime() - heldUntilNanos < 0 && !senders.isHurried();
+        }
+
+        private boolean holdsEntries() {
+            return mayHold() && senders.isSpare(this);
+        }
+
+        /** A follower applies, and answers reads, only what it knows to be committed. */
+        private boolean owesCommit() {
+            long committed = getRaftLog().getLastCommittedIndex();
+            return toldIndex < Math.min(committed, getFollower().getNextIndex() - 1)
+                    && !mayHold()
+                    && !hasPendingDataRequests()
+                    && !hasAppendEntries();
+        }
+
+        @Override
+        public long getHeartbeatWaitTimeMs() {
+            return owesCommit() ? 0 : super.getHeartbeatWaitTimeMs();
+        }
+
         private boolean lacksUnreadable() {
-            return machine.events().isUnreadable(getFollower().getNextIndex());
+            return senders.unreadable().has(getFollower().getNextIndex());
         }
 
         /** See {@link UnreadableLog}. */
@@ -115,24 +166,32 @@ public final class PromptAppenders implements RpcType {
             if (needed != null || !lacksUnreadable()) {
                 return needed;
             }
-            SnapshotInfo latest = machine.getLatestSnapshot();
-            return latest == null || machine.events().isUnreadable(latest.getIndex() + 1) ? null : latest;
+            SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
+            return latest == null || senders.unreadable().has(latest.getIndex() + 1) ? null : latest;
         }
 
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
             long next = getFollower().getNextIndex();
-            try {
-                return super.newAppendEntriesRequest(callId, heartbeat || lacksUnreadable());
-            } catch (RaftLogIOException e) {
-                boolean purged = getRaftLog().getTermIndex(next) == null;
-                if (LogDamage.isCauseOf(e) && !purged && isRunning()) {
-                    machine.events()
-                            .logUnreadable(PeerId.parse(getFollower().getId().toString()), next, e);
-                }
-                throw e; // Ratis begins anew with this follower
+            long committed = getRaftLog().getLastCommittedIndex();
+            boolean pending = hasPendingDataRequests(); // a heartbeat that may overtake entries tells of no commit
+            if (!heartbeat && next <= committed && !lacksUnreadable()) { // what is newer is in memory
+                senders.unreadable().search(getServer(), getFollowerId(), next, requestBytes);
             }
+            AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || lacksUnreadable());
+            if (request == null) { // Ratis' word for nothing to send
+                return null;
+            }
+            int entries = request.getEntriesCount();
+            if (entries > 0) {
+                boolean small = request.getSerializedSize() < Math.min(LARGE_BYTES, requestBytes / 2);
+                heldUntilNanos = System.nanoTime() + (small ? senders.delayNanos() : 0);
+            }
+            if (entries > 0 || !pending) {
+                toldIndex = Math.min(committed, next - 1 + entries);
+            }
+            return request;
         }
 
         @Override
@@ -142,9 +201,14 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         public long getWaitTimeMs() {
+            long heldNanos = heldUntilNanos - System.nanoTime(); // first: at its end nobody signals
             long wait = super.getWaitTimeMs();
+            if (heldNanos > 0) {
+                long held = TimeUnit.NANOSECONDS.toMillis(heldNanos) + 1;
+                return holdsEntries() ? held : Math.min(wait, held);
+            }
             if (lacksUnreadable()) {
-                return Math.max(wait, CHECKPOINT_MILLIS);
+                return getHeartbeatWaitTimeMs(); // looks for the checkpoint with each
             }
             return wait > 0 && isQuiet() ? Math.max(wait, SLEEP_MILLIS) : wait;
         }

@@ -19,6 +19,9 @@ import org.apache.ratis.conf.RaftProperties;
  *     a moment needs no snapshot; eight times as many while a follower lacks them
  * @param keptBytes the same in bytes; whatever is less
  * @param batches limits of the write path
+ * @param sendDelay followers behind the fastest majority are sent entries at most once within it, and word of a commit waits for as long
+ *     for an entry that takes it along. As much is added to an append when a follower of that majority stalls. From zero, which sends all at
+ *     once, to a quarter of {@code electionTimeoutMin}
  */
 public record RatisSettings(
         Duration electionTimeoutMin,
@@ -29,17 +32,24 @@ public record RatisSettings(
         int cachedSegmentBytes,
         int keptEntries,
         long keptBytes,
-        BatchLimits batches) {
+        BatchLimits batches,
+        Duration sendDelay) {
     /**
      * Room in a Raft entry around the records of a batch: our header ({@link io.quorate.wal.log.EntryBatch#HEADER_BYTES}), Ratis'
      * own fields, the frame in its log, and {@link BatchLimits#SHIPPING_BYTES}. Ratis deposes a leader for one byte too few.
      */
     static final int ENTRY_OVERHEAD_BYTES = 1024 + BatchLimits.SHIPPING_BYTES;
 
+    private static final Duration SEND_DELAY = Duration.ofMillis(10);
+
     public RatisSettings {
         if (electionTimeoutMin.toMillis() < 50 || electionTimeoutMax.compareTo(electionTimeoutMin) <= 0) {
             throw new IllegalArgumentException("election timeout of " + electionTimeoutMin + " to " + electionTimeoutMax
                     + ": the minimum must be 50 ms or more, and the maximum above it");
+        }
+        if (sendDelay.isNegative() || sendDelay.compareTo(electionTimeoutMin.dividedBy(4)) > 0) {
+            throw new IllegalArgumentException("a send delay of " + sendDelay.toMillis() + " ms is not between 0 and "
+                    + electionTimeoutMin.toMillis() / 4 + " ms, a quarter of the election timeout");
         }
         if (writeBufferBytes < appenderBytes + 8 || segmentBytes < appenderBytes) {
             throw new IllegalArgumentException("a write buffer of " + writeBufferBytes + " and a segment of "
@@ -64,7 +74,8 @@ public record RatisSettings(
                 48 << 20,
                 10_000,
                 64L << 20,
-                BatchLimits.DEFAULT);
+                BatchLimits.DEFAULT,
+                SEND_DELAY);
     }
 
     /**
@@ -82,7 +93,8 @@ public record RatisSettings(
                 1 << 20,
                 1000,
                 4L << 20,
-                new BatchLimits(512 << 10, 512 << 10, 1024, 2, 4096, 4 << 20));
+                new BatchLimits(512 << 10, 512 << 10, 1024, 2, 4096, 4 << 20),
+                SEND_DELAY);
     }
 
     /**
@@ -109,7 +121,8 @@ public record RatisSettings(
                 cachedSegmentBytes,
                 keptEntries,
                 keptBytes,
-                batches);
+                batches,
+                sendDelay);
     }
 
     /** The same with other limits of the write path. */
@@ -123,7 +136,23 @@ public record RatisSettings(
                 cachedSegmentBytes,
                 keptEntries,
                 keptBytes,
-                limits);
+                limits,
+                sendDelay);
+    }
+
+    /** The same with another {@link #sendDelay}. */
+    public RatisSettings withSendDelay(Duration delay) {
+        return new RatisSettings(
+                electionTimeoutMin,
+                electionTimeoutMax,
+                segmentBytes,
+                writeBufferBytes,
+                appenderBytes,
+                cachedSegmentBytes,
+                keptEntries,
+                keptBytes,
+                batches,
+                delay);
     }
 
     /** For one shard. */

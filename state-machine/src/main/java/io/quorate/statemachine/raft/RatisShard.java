@@ -12,7 +12,6 @@ import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.raft.sync.SyncFailedException;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.topology.Peer;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
@@ -89,7 +88,6 @@ final class RatisShard implements HostedShard, GroupEvents {
     private final LogTailer tailer;
     private final LogShipping shipping;
     private final StandstillWatch standstill;
-    private final UnreadableLog unreadable;
 
     RatisShard(RatisStateMachineAdapter machine, ReplicaHealth health, CommittedLog committed, Shared shared) {
         this.descriptor = machine.descriptor();
@@ -103,7 +101,9 @@ final class RatisShard implements HostedShard, GroupEvents {
                 .orElse(-1L));
         this.metrics = new ShardMetrics(descriptor.shard());
         metrics.gauge("sessions", () -> state.facts().openSessions());
-        this.context = new ShardContext(descriptor, view, state, health, metrics, shared);
+        UnreadableLog unreadable = new UnreadableLog(view, () -> checkpoint(ShardCheckpoints.PATIENCE));
+        Senders senders = new Senders(shared.settings().sendDelay(), unreadable);
+        this.context = new ShardContext(descriptor, view, state, health, metrics, senders, shared);
         this.appends = new ShardAppends(context, shared.settings().batches(), this::refusedAsSteppingDown);
         PrimaryWatch primary = new PrimaryWatch(System::nanoTime, new SecureRandom());
         this.reads = new ShardReads(context, primary);
@@ -121,7 +121,7 @@ final class RatisShard implements HostedShard, GroupEvents {
                 view,
                 shared.calls(),
                 appends.batcher(),
-                peer -> shared.peers().runs(peer, descriptor.groupId()),
+                heir -> shared.peers().runs(heir, descriptor.groupId()).whenComplete((runs, e) -> senders.hurry()),
                 shared.settings().startPatience(),
                 shared.executors().workers());
         this.candidacy = new Candidacy(
@@ -148,7 +148,6 @@ final class RatisShard implements HostedShard, GroupEvents {
                 new LogTailer(view, state, committed, cold, shared.executors().readers());
         this.shipping = new LogShipping(context, appends, tailer, primary);
         this.standstill = new StandstillWatch(view, state, health, this::parked, this::healed);
-        this.unreadable = new UnreadableLog(view, () -> checkpoint(ShardCheckpoints.PATIENCE));
         this.agreement = new VersionAgreement(view, descriptor.groupId(), shared.peers(), state);
     }
 
@@ -326,14 +325,8 @@ final class RatisShard implements HostedShard, GroupEvents {
         candidacy.campaignAgain();
     }
 
-    @Override
-    public void logUnreadable(PeerId follower, long next, Exception failure) {
-        unreadable.found(follower, next, failure);
-    }
-
-    @Override
-    public boolean isUnreadable(long index) {
-        return unreadable.has(index);
+    Senders senders() {
+        return context.senders();
     }
 
     @Override
@@ -370,7 +363,7 @@ final class RatisShard implements HostedShard, GroupEvents {
     private Optional<String> problem() {
         return health.problem()
                 .or(committed::problem)
-                .or(unreadable::problem)
+                .or(senders().unreadable()::problem)
                 .or(() -> view.staysOpen() ? Optional.empty() : Optional.of(context.closed()))
                 .or(() -> shared.disk().isFull() ? Optional.of(shared.disk().message()) : Optional.empty());
     }

@@ -77,6 +77,9 @@ final class ShardAppends {
             internal |= records.get(i).kind().isInternal();
             appends.add(new PendingAppend(records.get(i), concern, deadline, counted, i));
         }
+        if (concern instanceof WriteConcern.Quorum || concern.equals(WriteConcern.ALL)) {
+            shard.senders().hurry();
+        }
         enqueue(
                 appends,
                 internal

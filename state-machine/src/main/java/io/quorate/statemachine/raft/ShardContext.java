@@ -8,6 +8,7 @@ import org.apache.ratis.protocol.RaftGroupId;
  *
  * @param view what Ratis knows of the group
  * @param state what has been applied
+ * @param senders to the followers, while it leads
  * @param node what the shard shares with the others of its node
  */
 record ShardContext(
@@ -16,6 +17,7 @@ record ShardContext(
         AppliedState state,
         ReplicaHealth health,
         ShardMetrics metrics,
+        Senders senders,
         RatisShard.Shared node) {
 
     RaftGroupId group() {

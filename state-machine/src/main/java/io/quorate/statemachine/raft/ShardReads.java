@@ -104,7 +104,7 @@ final class ShardReads {
             return CompletableFuture.completedFuture(null);
         }
         if (consistency instanceof ReadConsistency.Session session) {
-            return state.appliedLsn().await(session.atLeast().value(), deadlineNanos);
+            return applied(session.atLeast(), deadlineNanos);
         }
         if (state.facts().standing().standby()) {
             return asStandby(consistency);
@@ -119,6 +119,14 @@ final class ShardReads {
             return linearizable(deadlineNanos);
         }
         throw new AssertionError("unhandled: " + consistency);
+    }
+
+    private CompletableFuture<Void> applied(Lsn lsn, long deadlineNanos) {
+        CompletableFuture<Void> applied = state.appliedLsn().await(lsn.value(), deadlineNanos);
+        if (!applied.isDone() && !shard.view().leads()) {
+            questions.join(); // not for its answer: a leader that is asked holds nothing back
+        }
+        return applied;
     }
 
     /** What the primary has is not known here, but how long ago all of it was here may be. */
@@ -203,6 +211,7 @@ final class ShardReads {
 
     /** For another replica: the index that it must have applied before a read that it took before this call may be answered. */
     CompletableFuture<Long> confirmedIndex() {
+        shard.senders().hurry();
         return probe.readIndex();
     }
 

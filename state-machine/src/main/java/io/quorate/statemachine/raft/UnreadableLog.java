@@ -1,13 +1,19 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.identity.Rebuilding;
-import io.quorate.topology.PeerId;
+import io.quorate.statemachine.raft.scan.RaftLogScanner;
 import io.quorate.wal.log.Lsn;
+import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +37,43 @@ final class UnreadableLog {
         this.checkpoint = checkpoint;
     }
 
-    /** @param next the first that the follower lacks; it or one soon behind it could not be read */
-    void found(PeerId follower, long next, Exception failure) {
-        if (upTo.getAndAccumulate(next, Math::max) >= next) {
+    /**
+     * Reads what the next request will carry before Ratis does, which then finds it in memory. Ratis would not say at which entry it failed,
+     * and would take the follower for a newcomer for the rest of the term ({@code LeaderStateImpl.restart}). Waits for the disk.
+     */
+    void search(RaftServer.Division division, RaftPeerId follower, long from, long requestBytes) {
+        RaftLog entries = division.getRaftLog();
+        long room = requestBytes;
+        for (long index = from; room >= 0 && index < entries.getNextIndex(); index++) {
+            try {
+                LogEntryProto entry = entries.get(index);
+                if (entry == null) { // purged
+                    return;
+                }
+                room -= entry.getSerializedSize();
+            } catch (RaftLogIOException e) {
+                if (LogDamage.isCauseOf(e) && entries.getTermIndex(index) != null) { // and not purged meanwhile
+                    found(
+                            follower,
+                            index,
+                            division.getRaftStorage()
+                                    .getStorageDir()
+                                    .getCurrentDir()
+                                    .toPath(),
+                            e);
+                }
+                return;
+            }
+        }
+    }
+
+    private void found(RaftPeerId follower, long index, Path directory, Exception failure) {
+        if (upTo.getAndAccumulate(index, Math::max) >= index) {
             return;
         }
-        String found = "what " + follower + " lacks from index " + next + " on cannot be read here: " + failure;
+        Path file = RaftLogScanner.segmentOf(directory, index).orElse(directory);
+        String found = "entry " + index + " in " + file + ", which " + follower + " lacks, cannot be read here: "
+                + Objects.requireNonNullElse(failure.getCause(), failure);
         log.error("[{}] {}; it is sent a checkpoint instead", view.self(), found, failure);
         what = found;
         checkpoint.get().whenComplete((lsn, failed) -> {
@@ -47,7 +84,7 @@ final class UnreadableLog {
     }
 
     boolean has(long index) {
-        return index <= upTo.get();
+        return index >= 0 && index <= upTo.get(); // an empty log begins at -1
     }
 
     /** What cannot be read, and what to do; empty if nothing has shown, or the log begins behind it by now. */

@@ -29,9 +29,9 @@ class DamagedLogTest {
     @TempDir
     Path directory;
 
-    /** Small segments, of which few stay in memory, and all on the disk. */
+    /** Small segments, of which few stay in memory, and all on the disk while the follower lacks them. */
     private static HostConfig rememberingLittle(HostConfig config) {
-        return config.withRaft(SmallSegments.keeping(10, 1L << 30)).withCheckpoints(Duration.ofDays(1), 1L << 40);
+        return config.withRaft(SmallSegments.keeping(40, 1L << 30)).withCheckpoints(Duration.ofDays(1), 1L << 40);
     }
 
     private static void fill(HostedShard leader, int appends) {
@@ -56,13 +56,14 @@ class DamagedLogTest {
             cluster.stop(away);
             String damaged = cluster.awaitLeader(shard);
             fill(cluster.shard(damaged, shard), 200);
-            changeAByte(cluster.directory(damaged));
+            Path segment = changeAByte(cluster.directory(damaged));
 
             cluster.start(away);
 
             Awaitility.await("complaint").atMost(PATIENCE).untilAsserted(() -> assertThat(
                             cluster.shard(damaged, shard).status().health())
-                    .hasValueSatisfying(why -> assertThat(why).contains("cannot be read here", "move the whole")));
+                    .hasValueSatisfying(why ->
+                            assertThat(why).contains(segment.toString(), "cannot be read here", "move the whole")));
             fill(cluster.leader(shard), 10);
             Replicas.assertEqualState(cluster, shard);
             assertThat(cluster.awaitLeader(shard)).isEqualTo(damaged);
@@ -75,8 +76,20 @@ class DamagedLogTest {
         }
     }
 
+    @Test
+    void aLogWithoutEntriesIsNotDamaged() {
+        try (InProcessCluster cluster = cluster()) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            cluster.define("n2");
+            cluster.start("n2");
+            cluster.open("n2", shard);
+
+            assertThat(cluster.shard("n2", shard).status().health()).isEmpty();
+        }
+    }
+
     /** In the second segment: the first may be in the follower's log. */
-    private static void changeAByte(Path node) throws IOException {
+    private static Path changeAByte(Path node) throws IOException {
         Path segment;
         try (Stream<Path> files = Files.walk(node)) {
             segment = files.filter(file -> file.getFileName().toString().matches("log_\\d+-\\d+"))
@@ -92,5 +105,6 @@ class DamagedLogTest {
             file.seek(file.length() / 2);
             file.write(before ^ 1);
         }
+        return segment;
     }
 }

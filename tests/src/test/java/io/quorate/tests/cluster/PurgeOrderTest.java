@@ -112,7 +112,8 @@ class PurgeOrderTest {
                 256 << 10,
                 1,
                 1L << 30,
-                new BatchLimits(16 << 10, 16 << 10, 1, 4, 4096, 4 << 20));
+                new BatchLimits(16 << 10, 16 << 10, 1, 4, 4096, 4 << 20),
+                RatisSettings.lan().sendDelay());
         return new HostConfig(
                 config.cluster(),
                 config.self(),

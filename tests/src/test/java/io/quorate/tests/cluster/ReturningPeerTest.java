@@ -57,7 +57,8 @@ class ReturningPeerTest {
                 1 << 20,
                 10_000,
                 64L << 20,
-                new BatchLimits(16 << 10, 16 << 10, 64, 4, 4096, 4 << 20));
+                new BatchLimits(16 << 10, 16 << 10, 64, 4, 4096, 4 << 20),
+                RatisSettings.lan().sendDelay());
         return config.withRaft(small).withCheckpoints(Duration.ofDays(1), 1L << 40);
     }
 

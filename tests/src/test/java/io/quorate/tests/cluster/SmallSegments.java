@@ -19,6 +19,7 @@ final class SmallSegments {
                 256 << 10,
                 keptEntries,
                 keptBytes,
-                new BatchLimits(16 << 10, 16 << 10, 64, 4, 4096, 4 << 20));
+                new BatchLimits(16 << 10, 16 << 10, 64, 4, 4096, 4 << 20),
+                RatisSettings.lan().sendDelay());
     }
 }

@@ -142,7 +142,8 @@ class StandbyTest {
                 1 << 20,
                 10,
                 64 << 10,
-                new BatchLimits(512 << 10, 512 << 10, 64, 4, 4096, 4 << 20));
+                new BatchLimits(512 << 10, 512 << 10, 64, 4, 4096, 4 << 20),
+                RatisSettings.lan().sendDelay());
         return config.withRaft(small).withCheckpoints(Duration.ofMillis(300), 1 << 20);
     }
 

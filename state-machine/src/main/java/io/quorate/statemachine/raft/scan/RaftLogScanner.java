@@ -206,4 +206,13 @@ public final class RaftLogScanner {
         DurableFiles.syncDirectory(current);
         DurableFiles.syncDirectory(current.toAbsolutePath().getParent());
     }
+
+    /** The closed segment of a log's directory that has an entry, by its name; empty if none has, or the directory cannot be listed. */
+    public static Optional<Path> segmentOf(Path directory, long index) {
+        return Stream.ofNullable(directory.toFile().list())
+                .flatMap(Stream::of)
+                .filter(file -> SegmentName.isClosedWith(file, index))
+                .map(directory::resolve)
+                .findAny();
+    }
 }

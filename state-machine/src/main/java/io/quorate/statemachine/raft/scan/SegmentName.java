@@ -26,6 +26,11 @@ record SegmentName(String file, long start, long end) {
         return end < 0;
     }
 
+    static boolean isClosedWith(String file, long index) {
+        Matcher closed = CLOSED.matcher(file);
+        return closed.matches() && Long.parseLong(closed.group(1)) <= index && index <= Long.parseLong(closed.group(2));
+    }
+
     /** The name that an open segment gets when it is closed. */
     static String closed(long start, long end) {
         return "log_" + start + "-" + end;

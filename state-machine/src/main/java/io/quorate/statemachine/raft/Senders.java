@@ -1,0 +1,76 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.statemachine.raft.Thrift.Progress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.leader.LogAppender;
+
+/** What the senders from one shard's leader to its followers ({@link PromptAppenders}) have in common. Thread-safe. */
+final class Senders {
+    /** To one follower. */
+    interface Sender extends LogAppender {
+        Progress progress();
+    }
+
+    /** For so many delays nothing is held back: who has waited for a follower is likely to do so again. */
+    private static final int HURRIED_DELAYS = 10;
+
+    private final List<Sender> running = new CopyOnWriteArrayList<>();
+    private final long delayNanos;
+    private final UnreadableLog unreadable;
+    private volatile long hurriedUntilNanos = System.nanoTime();
+
+    /** @param delay {@link RatisSettings#sendDelay} */
+    Senders(Duration delay, UnreadableLog unreadable) {
+        this.delayNanos = delay.toNanos();
+        this.unreadable = unreadable;
+    }
+
+    long delayNanos() {
+        return delayNanos;
+    }
+
+    UnreadableLog unreadable() {
+        return unreadable;
+    }
+
+    void add(Sender sender) {
+        running.add(sender);
+    }
+
+    void remove(Sender sender) {
+        running.remove(sender);
+    }
+
+    /** Somebody waits for more than the commit: what is held back goes now, and for a moment nothing is held back. Does not block. */
+    void hurry() {
+        boolean mayHaveHeld = delayNanos > 0 && !isHurried();
+        hurriedUntilNanos = System.nanoTime() + HURRIED_DELAYS * delayNanos;
+        if (mayHaveHeld) {
+            running.forEach(sender -> sender.getEventAwaitForSignal().signal());
+        }
+    }
+
+    boolean isHurried() {
+        return System.nanoTime() - hurriedUntilNanos < 0;
+    }
+
+    /** As {@link Thrift#isSpare}; nobody is while members change, when it takes two majorities. */
+    boolean isSpare(Sender sender) {
+        RaftConfiguration members = sender.getServer().getRaftConf();
+        if (!members.getPreviousPeers().isEmpty()) {
+            return false;
+        }
+        List<Progress> others = new ArrayList<>(running.size());
+        for (Sender other : running) {
+            if (other != sender && members.getPeer(other.getFollowerId()) != null) { // finds voters only
+                others.add(other.progress());
+            }
+        }
+        return Thrift.isSpare(
+                sender.progress(), others, members.getCurrentPeers().size());
+    }
+}
