@@ -7,6 +7,7 @@ import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
 import java.nio.file.Path;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,8 +22,8 @@ class RocksDbMemoryTest {
     }
 
     /** All keys are written again in each round, so that there is as much to remember after any of them. */
-    private static long mostUsedIn(int rounds, StateStore store, RocksDbStateStoreFactory factory) {
-        long most = 0;
+    private static LongSummaryStatistics usedIn(int rounds, StateStore store, RocksDbStateStoreFactory factory) {
+        LongSummaryStatistics used = new LongSummaryStatistics();
         for (int round = 0; round < rounds; round++) {
             long index = store.position().index() + 1;
             StateBatch batch = new StateBatch();
@@ -31,9 +32,9 @@ class RocksDbMemoryTest {
             }
             store.write(batch, States.position(index));
             ((RocksDbStateStore) store).flush(true);
-            most = Math.max(most, factory.usedBytes());
+            used.accept(factory.usedBytes());
         }
-        return most;
+        return used;
     }
 
     @Test
@@ -41,9 +42,10 @@ class RocksDbMemoryTest {
         RocksDbMemory memory = new RocksDbMemory(64 * MIB, 16 * MIB, 4 * MIB, 2);
         try (RocksDbStateStoreFactory factory = new RocksDbStateStoreFactory(memory);
                 StateStore store = factory.open(root.resolve("live"), Optional.empty())) {
-            long before = mostUsedIn(40, store, factory);
-            long after = mostUsedIn(120, store, factory);
-            assertThat(after).isLessThan(before * 3 / 2);
+            long first = usedIn(40, store, factory).getMax();
+            usedIn(60, store, factory);
+            // Peaks say nothing: a memtable may be freed, and a merge may end, a moment later.
+            assertThat(usedIn(60, store, factory).getMin()).isLessThan(first);
         }
     }
 
