@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft;
 import io.quorate.topology.ShardId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,33 +32,48 @@ final class Candidacy {
 
     private final ShardId shard;
     private final Elections elections;
+    private final Supplier<CompletableFuture<?>> handOn;
     private final Executor worker;
     private final Executor anElectionLater;
     private final Runnable reopen;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     /**
+     * @param handOn completes once the followers have the log of this replica, if it leads, or have had their time
      * @param worker where Ratis is asked: not where its own threads tell of something
      * @param anElectionLater runs what it is given after the longest election timeout
      * @param reopen has the group opened anew
      */
-    Candidacy(ShardId shard, Elections elections, Executor worker, Executor anElectionLater, Runnable reopen) {
+    Candidacy(
+            ShardId shard,
+            Elections elections,
+            Supplier<CompletableFuture<?>> handOn,
+            Executor worker,
+            Executor anElectionLater,
+            Runnable reopen) {
         this.shard = shard;
         this.elections = elections;
+        this.handOn = handOn;
         this.worker = worker;
         this.anElectionLater = anElectionLater;
         this.reopen = reopen;
     }
 
-    /** Campaigns no more, and steps down if it leads. Until {@link #campaignAgain} or until the group is opened again. */
+    /**
+     * Campaigns no more, and steps down if it leads. Until {@link #campaignAgain} or until the group is opened again. First it hands its
+     * log on: all who have the last entries may park, too, and would vote for nobody who lacks them.
+     */
     synchronized void abdicate() {
-        last = last.thenComposeAsync(before -> elections.pause(), worker).handle((done, failure) -> {
-            if (failure != null) {
-                log.warn("[{}] cannot be kept from campaigning", shard, failure);
-            }
-            elections.stepDown();
-            return null;
-        });
+        last = last.thenComposeAsync(before -> elections.pause(), worker)
+                .exceptionally(failure -> {
+                    log.warn("[{}] cannot be kept from campaigning", shard, failure);
+                    return null;
+                })
+                .thenCompose(paused -> handOn.get())
+                .handle((handedOn, logClosed) -> {
+                    elections.stepDown();
+                    return null;
+                });
     }
 
     /** Undoes {@link #abdicate}. */

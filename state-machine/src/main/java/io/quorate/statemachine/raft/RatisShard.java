@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -115,6 +116,8 @@ final class RatisShard implements HostedShard, GroupEvents {
                 shared.executors(),
                 shared.nodes()::isGone,
                 campaign::against);
+        Executor workers = shared.executors().workers();
+        Duration election = shared.settings().electionTimeoutMax();
         this.membership = new RatisMembership(
                 shared.server(),
                 group,
@@ -123,15 +126,13 @@ final class RatisShard implements HostedShard, GroupEvents {
                 appends.batcher(),
                 heir -> shared.peers().runs(heir, descriptor.groupId()).whenComplete((runs, e) -> senders.hurry()),
                 shared.settings().startPatience(),
-                shared.executors().workers());
+                workers);
         this.candidacy = new Candidacy(
                 descriptor.shard(),
                 membership,
-                shared.executors().workers(),
-                CompletableFuture.delayedExecutor(
-                        shared.settings().electionTimeoutMax().toMillis(),
-                        TimeUnit.MILLISECONDS,
-                        shared.executors().workers()),
+                () -> senders.handOn(election, workers),
+                workers,
+                CompletableFuture.delayedExecutor(election.toMillis(), TimeUnit.MILLISECONDS, workers),
                 () -> shared.reopen().accept(descriptor.groupId()));
         this.committed = committed;
         this.system = new SystemAppends(state, appends);

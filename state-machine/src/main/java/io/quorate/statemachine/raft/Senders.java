@@ -4,7 +4,10 @@ import io.quorate.statemachine.raft.Thrift.Progress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.leader.LogAppender;
 
@@ -17,6 +20,8 @@ final class Senders {
 
     /** For so many delays nothing is held back: who has waited for a follower is likely to do so again. */
     private static final int HURRIED_DELAYS = 10;
+
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
 
     private final List<Sender> running = new CopyOnWriteArrayList<>();
     private final long delayNanos;
@@ -52,6 +57,25 @@ final class Senders {
         if (mayHaveHeld) {
             running.forEach(sender -> sender.getEventAwaitForSignal().signal());
         }
+    }
+
+    /**
+     * Hurries until every follower has the whole log, or for so long; at once where this replica does not lead.
+     *
+     * @param worker where it looks again
+     */
+    CompletableFuture<Void> handOn(Duration atMost, Executor worker) {
+        if (atMost.isNegative() || running.stream().allMatch(Senders::hasAll)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        hurry();
+        Executor later = CompletableFuture.delayedExecutor(LOOK_AGAIN.toNanos(), TimeUnit.NANOSECONDS, worker);
+        return CompletableFuture.supplyAsync(() -> handOn(atMost.minus(LOOK_AGAIN), worker), later)
+                .thenCompose(done -> done);
+    }
+
+    private static boolean hasAll(Sender sender) {
+        return sender.getFollower().getMatchIndex() >= sender.getRaftLog().getNextIndex() - 1;
     }
 
     boolean isHurried() {

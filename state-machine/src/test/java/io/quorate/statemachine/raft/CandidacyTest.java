@@ -12,6 +12,7 @@ class CandidacyTest {
     private final List<String> asked = new ArrayList<>();
     private final List<Runnable> later = new ArrayList<>();
     private CompletableFuture<Void> pausing = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> handingOn = CompletableFuture.completedFuture(null);
     private boolean candidate;
     private int reopened;
 
@@ -40,6 +41,7 @@ class CandidacyTest {
                     return candidate;
                 }
             },
+            () -> this.handingOn,
             Runnable::run,
             later::add,
             () -> reopened++);
@@ -59,7 +61,17 @@ class CandidacyTest {
     }
 
     @Test
+    void aLeaderStepsDownOnlyOnceItHasHandedItsLogOn() {
+        handingOn = new CompletableFuture<>();
+        candidacy.abdicate();
+        assertThat(asked).containsExactly("pause");
+        handingOn.complete(null);
+        assertThat(asked).containsExactly("pause", "step down");
+    }
+
+    @Test
     void whatFailsKeepsNothingBack() {
+        handingOn = CompletableFuture.failedFuture(new IllegalStateException("planted"));
         pausing = CompletableFuture.failedFuture(new IllegalStateException("planted"));
         candidacy.abdicate();
         candidacy.campaignAgain();

@@ -2,10 +2,12 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
@@ -34,6 +36,7 @@ class SendDelayTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration FOR_EVER = Duration.ofMinutes(15);
     private static final int APPENDS = 50;
+    private static final Bytes POISON = Bytes.utf8("poison");
 
     @TempDir
     Path directory;
@@ -62,11 +65,17 @@ class SendDelayTest {
         };
     }
 
+    private static void swallow(LogEntry entry) {
+        if (entry.payload().equals(POISON)) {
+            throw new IllegalArgumentException("cannot stomach it");
+        }
+    }
+
     /** Returns the LSN of the last of some appends, one after the other. */
     private Lsn startAndAppend(Duration delay) {
         cluster = new InProcessCluster(
                 directory,
-                List.of(Ledger::new),
+                List.of(() -> new Ledger(SendDelayTest::swallow)),
                 config -> config.withRaft(config.raft()
                         .withElectionTimeout(Duration.ofHours(1), Duration.ofHours(2))
                         .withSendDelay(delay)));
@@ -140,6 +149,22 @@ class SendDelayTest {
         Lsn last = startAndAppend(Duration.ofMillis(delayMillis));
 
         assertThat(Replicas.assertEqualState(cluster, shard)).isEqualTo(last);
+    }
+
+    /** The spare follower may be the only one that can apply the entry, and is not elected without it. */
+    @Test
+    void aLeaderThatParksHandsItsLogOnBeforeItStepsDown() {
+        startAndAppend(FOR_EVER);
+        HostedShard leader = cluster.leader(shard);
+        HostedShard spare = cluster.shard(followers().get(0), shard);
+
+        leader.append(LogRecord.sessionless(EntryKind.USER, POISON), WriteConcern.MAJORITY, PATIENCE);
+
+        Awaitility.await("the spare follower has come to the entry")
+                .atMost(PATIENCE)
+                .until(() -> spare.status().health().isPresent());
+        Awaitility.await("stepped down").atMost(PATIENCE).until(() -> !leader.status()
+                .leads());
     }
 
     @Test
