@@ -15,7 +15,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -56,14 +55,14 @@ class DamagedLogTest {
             cluster.stop(away);
             String damaged = cluster.awaitLeader(shard);
             fill(cluster.shard(damaged, shard), 200);
-            Path segment = changeAByte(cluster.directory(damaged));
+            String[] segments = damageSegments(cluster.directory(damaged));
 
             cluster.start(away);
 
             Awaitility.await("complaint").atMost(PATIENCE).untilAsserted(() -> assertThat(
                             cluster.shard(damaged, shard).status().health())
                     .hasValueSatisfying(why ->
-                            assertThat(why).contains(segment.toString(), "cannot be read here", "move the whole")));
+                            assertThat(why).containsAnyOf(segments).contains("cannot be read here", "move the whole")));
             fill(cluster.leader(shard), 10);
             Replicas.assertEqualState(cluster, shard);
             assertThat(cluster.awaitLeader(shard)).isEqualTo(damaged);
@@ -88,23 +87,22 @@ class DamagedLogTest {
         }
     }
 
-    /** In the second segment: the first may be in the follower's log. */
-    private static Path changeAByte(Path node) throws IOException {
-        Path segment;
+    /** All that are closed: which of them the leader has in memory depends on how often it has tried to send them. */
+    private static String[] damageSegments(Path node) throws IOException {
+        String[] segments;
         try (Stream<Path> files = Files.walk(node)) {
-            segment = files.filter(file -> file.getFileName().toString().matches("log_\\d+-\\d+"))
-                    .sorted(Comparator.comparing(
-                            file -> Long.parseLong(file.getFileName().toString().split("[_-]")[1])))
-                    .skip(1)
-                    .findFirst()
-                    .orElseThrow();
+            segments = files.filter(file -> file.getFileName().toString().matches("log_\\d+-\\d+"))
+                    .map(Path::toString)
+                    .toArray(String[]::new);
         }
-        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-            file.seek(file.length() / 2);
-            int before = file.read();
-            file.seek(file.length() / 2);
-            file.write(before ^ 1);
+        for (String segment : segments) {
+            try (RandomAccessFile file = new RandomAccessFile(segment, "rw")) {
+                file.seek(file.length() / 2);
+                int before = file.read();
+                file.seek(file.length() / 2);
+                file.write(before ^ 1);
+            }
         }
-        return segment;
+        return segments;
     }
 }

@@ -121,8 +121,9 @@ class WrongIdentityTest {
         nodes.stop("n2");
         Nodes.image(directory.resolve("a/n2"), directory.resolve("b/n2"));
         nodes.start("n2");
-        admin.leader(SHARD);
+        nodes.stop("n1"); // or it may tell the copy at its start already, as in SecondProcessTest
         String address = others.start("n2");
+        nodes.start("n1");
         assertThat(others.node("n2").identity().peer()).isEqualTo(second);
         Awaitility.await("the copy knows")
                 .atMost(Nodes.PATIENCE)
