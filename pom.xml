@@ -56,7 +56,9 @@
     <!-- Tests left out of a plain build: the long suites, which the profile below turns on. -->
     <excludedTags>chaos | jmh</excludedTags>
     <includedTags/>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC</test.jvm.args>
+    <!-- Short tests do not get back what the optimising compiler takes of the processors; the long suites have it. -->
+    <test.compiler.level>1</test.compiler.level>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level}</test.jvm.args>
     <!-- JVMs that run a module's tests side by side. -->
     <test.jvms>1</test.jvms>
   </properties>
@@ -114,6 +116,7 @@
       <properties>
         <includedTags>chaos</includedTags>
         <excludedTags/>
+        <test.compiler.level>4</test.compiler.level>
       </properties>
     </profile>
     <!-- Time and memory of single operations, and speed of the codec: mvn -B verify -Pjmh -pl wal -am -->
@@ -122,6 +125,7 @@
       <properties>
         <includedTags>jmh</includedTags>
         <excludedTags/>
+        <test.compiler.level>4</test.compiler.level>
       </properties>
     </profile>
   </profiles>

@@ -54,7 +54,7 @@ class NodeSignalsTest {
         try (NodeProcesses nodes = new NodeProcesses(
                         ProcessCluster.open(directory, false),
                         NODES,
-                        List.of("-Xmx256m", "-XX:+UseSerialGC"),
+                        List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                         "preset: many-shards\n",
                         spec -> spec.withLauncher(launcher));
                 ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, line -> {})) {

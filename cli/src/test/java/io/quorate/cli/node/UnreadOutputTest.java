@@ -31,7 +31,7 @@ class UnreadOutputTest {
         try (NodeProcesses nodes = new NodeProcesses(
                         ProcessCluster.open(directory, false),
                         1,
-                        List.of("-Xmx256m", "-XX:+UseSerialGC"),
+                        List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
                         "preset: many-shards\n",
                         UnreadOutputTest::printingToAFullDisk);
                 ClusterAdmin admin =

@@ -93,7 +93,10 @@ class KillTest {
             entries.add(Bytes.utf8("entry " + i + " of the kill test"));
         }
         try (NodeProcesses nodes = new NodeProcesses(
-                        ProcessCluster.open(directory, false), NODES, List.of("-Xmx256m", "-XX:+UseSerialGC"), "");
+                        ProcessCluster.open(directory, false),
+                        NODES,
+                        List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
+                        "");
                 ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, line -> {})) {
             nodes.launchAll(NODES);
             admin.init(NODES);
