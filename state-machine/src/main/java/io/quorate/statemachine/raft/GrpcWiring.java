@@ -10,7 +10,13 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
@@ -24,6 +30,22 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 /** One port for consensus, clients and operators: our services mounted on Ratis' server, and channels to other nodes. */
 public final class GrpcWiring {
     private static final int MAX_MESSAGE_BYTES = 64 << 20;
+
+    /**
+     * gRPC cancels a call once the call ends during which it was made. What a node asks of others is shared by many who wait
+     * ({@link SharedRounds}), or goes on behind an answer: it ends by its own deadline only.
+     */
+    private static final ClientInterceptor DETACHED = new ClientInterceptor() {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            Context caller = Context.ROOT.attach();
+            try {
+                return next.newCall(method, options);
+            } finally {
+                Context.ROOT.detach(caller);
+            }
+        }
+    };
 
     private GrpcWiring() {}
 
@@ -75,7 +97,9 @@ public final class GrpcWiring {
 
     /** A channel to a node; the caller closes it. */
     public static ManagedChannel connect(String address, Optional<TlsFiles> tls) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address).maxInboundMessageSize(MAX_MESSAGE_BYTES);
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address)
+                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                .intercept(DETACHED);
         if (tls.isEmpty()) {
             return builder.negotiationType(NegotiationType.PLAINTEXT).build();
         }

@@ -6,9 +6,11 @@ import io.quorate.topology.quorum.VoterSets;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Confirms, after reads have arrived, that this replica still leads, without any clock: it takes its term T and its commit index,
@@ -55,7 +57,7 @@ final class ReadProbe {
             if (voter.equals(view.self())) {
                 continue;
             } else if (peer == null) {
-                votes.fail(voter);
+                votes.fail(voter, "no address");
             } else {
                 peers.logState(peer, group, -1).whenComplete((state, failure) -> votes.heard(voter, state, failure));
             }
@@ -75,7 +77,7 @@ final class ReadProbe {
         private final long committed;
         private final VoterSets<PeerId> voters;
         private final Set<PeerId> confirmed = new HashSet<>();
-        private final Set<PeerId> failed = new HashSet<>();
+        private final Map<PeerId, String> failed = new ConcurrentHashMap<>();
 
         Votes(CompletableFuture<Long> round, long term, long committed, VoterSets<PeerId> voters) {
             this.round = round;
@@ -91,7 +93,7 @@ final class ReadProbe {
                 round.completeExceptionally(new ReadUnavailableException(
                         RejectReason.NOT_LEADER, peer + " is in term " + state.term() + ", not in " + term));
             } else {
-                fail(peer);
+                fail(peer, failure == null ? "still in term " + state.term() : failure.getMessage());
             }
         }
 
@@ -110,11 +112,11 @@ final class ReadProbe {
             }
         }
 
-        private void fail(PeerId peer) {
+        private void fail(PeerId peer, String why) {
             synchronized (this) {
-                failed.add(peer);
+                failed.put(peer, String.valueOf(why));
                 Set<PeerId> possible = new HashSet<>(voters.all());
-                possible.removeAll(failed);
+                possible.removeAll(failed.keySet());
                 if (voters.isMajority(possible)) {
                     return;
                 }
