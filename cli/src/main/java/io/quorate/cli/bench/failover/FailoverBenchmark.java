@@ -25,7 +25,9 @@ public final class FailoverBenchmark {
     private static final int NODES = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(180);
     private static final Duration WRITE_PERIOD = Duration.ofMillis(1);
-    private static final long POLL_MILLIS = 5;
+    /** Asking all nodes for their status is a load of its own; gaps are not timed by it. */
+    private static final long POLL_MILLIS = 200;
+
     /** A voter that is at most so many entries behind the leader, as one after the other was asked, has caught up. */
     private static final long CLOSE_ENTRIES = 2_000;
 
