@@ -82,10 +82,14 @@ final class Senders {
         return System.nanoTime() - hurriedUntilNanos < 0;
     }
 
-    /** As {@link Thrift#isSpare}; nobody is while members change, when it takes two majorities. */
+    /**
+     * As {@link Thrift#isSpare}. Nobody is while members change, when it takes two majorities; nor who lacks the configuration, without
+     * which a new member does not vote.
+     */
     boolean isSpare(Sender sender) {
         RaftConfiguration members = sender.getServer().getRaftConf();
-        if (!members.getPreviousPeers().isEmpty()) {
+        if (!members.getPreviousPeers().isEmpty()
+                || sender.getFollower().getMatchIndex() < members.getLogEntryIndex()) {
             return false;
         }
         List<Progress> others = new ArrayList<>(running.size());

@@ -55,6 +55,7 @@ class DamagedDirectoryTest {
         admin.init(3);
         admin.createShard(Orders.SHARD, "kv", List.of(), 3);
         Orders.putAll(client, KEYS);
+        Orders.assertEqualDigests(admin, 3);
     }
 
     @AfterEach

@@ -58,6 +58,7 @@ class RebuiltNodeTest {
                 admin.init(3);
                 admin.createShard(SHARD, "kv", List.of(), 3);
                 Orders.putAll(client, KEYS);
+                Orders.assertEqualDigests(admin, 3);
                 PeerId before = nodes.node("n3").identity().peer();
                 String group = nodes.node("n3")
                         .host()
