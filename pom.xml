@@ -51,6 +51,7 @@
     <ozone.version>1.4.1</ozone.version>
     <hadoop.version>3.4.1</hadoop.version>
     <archunit.version>1.4.1</archunit.version>
+    <errorprone.version>2.53.0</errorprone.version>
     <awaitility.version>4.3.0</awaitility.version>
     <assertj.version>3.27.7</assertj.version>
     <!-- Tests left out of a plain build: the long suites, which the profile below turns on. -->
@@ -98,6 +99,8 @@
       <dependency><groupId>org.apache.ozone</groupId><artifactId>hdds-common</artifactId><version>${ozone.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-common</artifactId><version>${hadoop.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <!-- Ratis' shaded gRPC names these annotations and does not bring them: for the compiler alone. -->
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
     </dependencies>
@@ -188,9 +191,11 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-classfile</arg>
+              <arg>-Xlint:all</arg>
               <arg>-Werror</arg>
             </compilerArgs>
+            <!-- Beside JMH's processor, each annotation of JUnit would be one that no processor claims. -->
+            <testCompilerArgument>-Xlint:-processing</testCompilerArgument>
           </configuration>
         </plugin>
         <plugin>
