@@ -39,7 +39,7 @@ final class Candidacy {
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     /**
-     * @param handOn completes once the followers have the log of this replica, if it leads, or have had their time
+     * @param handOn completes once the voters have the log of this replica, if it leads, or have had their time
      * @param worker where Ratis is asked: not where its own threads tell of something
      * @param anElectionLater runs what it is given after the longest election timeout
      * @param reopen has the group opened anew

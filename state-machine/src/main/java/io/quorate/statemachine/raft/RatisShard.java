@@ -130,7 +130,7 @@ final class RatisShard implements HostedShard, GroupEvents {
         this.candidacy = new Candidacy(
                 descriptor.shard(),
                 membership,
-                () -> senders.handOn(election, workers),
+                () -> senders.handOn(System.nanoTime() + election.toNanos(), workers),
                 workers,
                 CompletableFuture.delayedExecutor(election.toMillis(), TimeUnit.MILLISECONDS, workers),
                 () -> shared.reopen().accept(descriptor.groupId()));

@@ -21,7 +21,7 @@ final class Senders {
     /** For so many delays nothing is held back: who has waited for a follower is likely to do so again. */
     private static final int HURRIED_DELAYS = 10;
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
+    private static final long LOOK_AGAIN_MILLIS = 10;
 
     private final List<Sender> running = new CopyOnWriteArrayList<>();
     private final long delayNanos;
@@ -60,22 +60,24 @@ final class Senders {
     }
 
     /**
-     * Hurries until every follower has the whole log, or for so long; at once where this replica does not lead.
+     * Hurries until every voter has the whole log; completes at once where this replica does not lead.
      *
+     * @param deadlineNanos when it completes at the latest, by {@link System#nanoTime}
      * @param worker where it looks again
      */
-    CompletableFuture<Void> handOn(Duration atMost, Executor worker) {
-        if (atMost.isNegative() || running.stream().allMatch(Senders::hasAll)) {
+    CompletableFuture<Void> handOn(long deadlineNanos, Executor worker) {
+        if (System.nanoTime() - deadlineNanos > 0 || running.stream().noneMatch(Senders::isVoterBehind)) {
             return CompletableFuture.completedFuture(null);
         }
         hurry();
-        Executor later = CompletableFuture.delayedExecutor(LOOK_AGAIN.toNanos(), TimeUnit.NANOSECONDS, worker);
-        return CompletableFuture.supplyAsync(() -> handOn(atMost.minus(LOOK_AGAIN), worker), later)
+        Executor later = CompletableFuture.delayedExecutor(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS, worker);
+        return CompletableFuture.supplyAsync(() -> handOn(deadlineNanos, worker), later)
                 .thenCompose(done -> done);
     }
 
-    private static boolean hasAll(Sender sender) {
-        return sender.getFollower().getMatchIndex() >= sender.getRaftLog().getNextIndex() - 1;
+    private static boolean isVoterBehind(Sender sender) {
+        return sender.getServer().getRaftConf().getPeer(sender.getFollowerId()) != null
+                && sender.getFollower().getMatchIndex() < sender.getRaftLog().getNextIndex() - 1;
     }
 
     boolean isHurried() {

@@ -127,10 +127,9 @@ class WrongIdentityTest {
         assertThat(others.node("n2").identity().peer()).isEqualTo(second);
         Awaitility.await("the copy knows")
                 .atMost(Nodes.PATIENCE)
-                .until(() -> others.node("n2").dismissal().isPresent());
+                .until(() -> others.node("n2").host().isEmpty());
         assertThat(others.node("n2").dismissal().orElseThrow())
                 .contains("two processes are " + second, address, nodes.address("n2"), "is the data directory a copy?");
-        assertThat(others.node("n2").host()).isEmpty();
         assertThat(nodes.node("n2").dismissal()).isEmpty();
     }
 
