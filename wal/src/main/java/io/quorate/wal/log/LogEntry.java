@@ -13,6 +13,10 @@ import java.util.random.RandomGenerator;
  * @param record what the writer submitted
  */
 public record LogEntry(Lsn lsn, long epoch, long timestampMillis, LogRecord record) {
+    /** What {@link #checksum} is made of: an array for each entry would be most of what appending and shipping allocate. */
+    private static final ThreadLocal<byte[]> SUMMED =
+            ThreadLocal.withInitial(() -> new byte[3 * Long.BYTES + Integer.BYTES]);
+
     public LogEntry {
         Objects.requireNonNull(record, "record");
         if (lsn.value() < 1) {
@@ -58,7 +62,7 @@ public record LogEntry(Lsn lsn, long epoch, long timestampMillis, LogRecord reco
      * record but another timestamp are two histories, since a state may depend on it.
      */
     public int checksum() {
-        byte[] bytes = new byte[3 * Long.BYTES + Integer.BYTES];
+        byte[] bytes = SUMMED.get();
         ByteBuffer.wrap(bytes)
                 .putLong(lsn.value())
                 .putLong(epoch)

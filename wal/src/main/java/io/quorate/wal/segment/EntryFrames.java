@@ -12,16 +12,21 @@ public final class EntryFrames {
 
     /** The form that {@link #decode} reads. */
     public static Bytes encode(List<LogEntry> entries) {
+        return Bytes.wrap(encode(entries, 0));
+    }
+
+    /** The same behind so many bytes that are left to the caller, for a header. */
+    public static byte[] encode(List<LogEntry> entries, int headerBytes) {
         int length = entries.stream()
                 .mapToInt(entry -> EntryFrame.lengthOf(entry.record()))
                 .reduce(0, Math::addExact);
-        byte[] bytes = new byte[length];
-        int at = 0;
+        byte[] bytes = new byte[Math.addExact(headerBytes, length)];
+        int at = headerBytes;
         for (LogEntry entry : entries) {
             EntryFrame.encode(entry, bytes, at);
             at += EntryFrame.lengthOf(entry.record());
         }
-        return Bytes.wrap(bytes);
+        return bytes;
     }
 
     /**

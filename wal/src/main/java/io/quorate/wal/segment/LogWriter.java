@@ -23,7 +23,7 @@ final class LogWriter {
     /** Beyond it, and the entry that passes it, nothing is taken in. */
     private static final int MOST_PENDING_BYTES = 4 << 20;
 
-    /** What is kept of the buffers when they are empty. */
+    /** What is kept of the buffers when they are empty, unless a load fills them again and again. */
     private static final int KEPT_BYTES = 1 << 20;
 
     private final Directory directory;
@@ -141,8 +141,9 @@ final class LogWriter {
             LogEntry entry = make.apply(contents.lastLsn() + 1);
             contents.check(entry);
             int length = EntryFrame.lengthOf(entry.record());
+            long time = entry.timestampMillis();
             boolean full = pendingBytes > 0 && pendingBytes + (long) length > MOST_PENDING_BYTES;
-            if (!full && !contents.endsBefore(entry, limits)) {
+            if (!full && !contents.endsBefore(length, time, limits)) {
                 if (pendingBytes + length > pending.length) { // first: it may fail for want of memory
                     pending = Arrays.copyOf(pending, Math.max(2 * pending.length, pendingBytes + length));
                 }
@@ -156,7 +157,7 @@ final class LogWriter {
                 takeTurn(() -> writePending(false));
             } else {
                 alone(() -> {
-                    if (contents.endsBefore(entry, limits)) {
+                    if (contents.endsBefore(length, time, limits)) {
                         startSegment();
                     }
                 });
@@ -251,7 +252,8 @@ final class LogWriter {
             }
         } finally {
             lock.lock();
-            spare = entries.length <= KEPT_BYTES ? entries : new byte[KEPT_BYTES];
+            int worthKeeping = Math.max(KEPT_BYTES, 2 * Math.min(length, MOST_PENDING_BYTES));
+            spare = entries.length <= worthKeeping ? entries : new byte[KEPT_BYTES];
         }
     }
 

@@ -77,10 +77,10 @@ final class SegmentContents {
     }
 
     /** Whether the segment ends before an entry: by what they are alone, and so at the same one on every replica. */
-    boolean endsBefore(LogEntry entry, LogLimits limits) {
+    boolean endsBefore(int frameBytes, long timestampMillis, LogLimits limits) {
         return end > SegmentFormat.ENTRIES
-                && (end - SegmentFormat.ENTRIES + EntryFrame.lengthOf(entry.record()) > limits.segmentBytes()
-                        || entry.timestampMillis() - firstTimestamp
+                && (end - SegmentFormat.ENTRIES + frameBytes > limits.segmentBytes()
+                        || timestampMillis - firstTimestamp
                                 >= limits.segmentAge().toMillis());
     }
 

@@ -64,10 +64,14 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
 
     /** The form that {@link #decode} reads, no longer than without compression. */
     public Bytes encode(Compression compression) {
-        Bytes plain = EntryFrames.encode(entries);
+        int bodyAt = HEADER_BYTES + history.encodedBytes() + Short.BYTES + Long.BYTES * skipped.size();
+        byte[] bytes = EntryFrames.encode(entries, bodyAt);
+        Bytes plain = Bytes.wrap(bytes, bodyAt, bytes.length - bodyAt);
         Bytes body = compression.shrink(plain).orElse(plain);
-        byte[] bytes = new byte
-                [HEADER_BYTES + history.encodedBytes() + Short.BYTES + Long.BYTES * skipped.size() + body.length()];
+        if (body != plain) {
+            bytes = new byte[bodyAt + body.length()];
+            body.copyTo(bytes, bodyAt);
+        }
         ByteBuffer out = ByteBuffer.wrap(bytes);
         out.put((byte) VERSION)
                 .put((byte) (body == plain ? Compression.NONE : compression).ordinal())
@@ -77,7 +81,6 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
         history.encode(out);
         out.putShort((short) skipped.size());
         skipped.stream().sorted().forEach(lsn -> out.putLong(lsn.value()));
-        body.copyTo(bytes, out.position());
         return Bytes.wrap(bytes);
     }
 

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
@@ -75,8 +76,8 @@ public class EntryCosts {
         return log.append(record, 1, 0, Durability.NONE);
     }
 
-    /** Of a thousand. */
     @Benchmark
+    @OperationsPerInvocation(SHIPPED)
     public Bytes encodeShipped() {
         return shipped.encode(Compression.NONE);
     }

@@ -30,7 +30,9 @@ class EntryCostsTest {
         for (RunResult result : new Runner(options).run()) {
             double bytes =
                     result.getSecondaryResults().get("gc.alloc.rate.norm").getScore();
-            double most = result.getPrimaryResult().getLabel().equals("encodeShipped") ? 1000 * 800 : 900;
+            double most = result.getPrimaryResult().getLabel().startsWith("encode")
+                    ? 400
+                    : 160; // what is encoded has 288 and 320
             assertThat(bytes).as(result.getPrimaryResult().getLabel()).isLessThan(most);
         }
     }
