@@ -27,6 +27,8 @@ public final class SimulatedDisk implements Directory {
     private int steps;
     private int syncs;
     private boolean lies;
+    /** Files that may still be created, or made longer. */
+    private int room = Integer.MAX_VALUE;
 
     public SimulatedDisk() {
         this(new TreeMap<>());
@@ -118,6 +120,18 @@ public final class SimulatedDisk implements Directory {
         lies = true;
     }
 
+    /** Behind so many new files and writes that make one longer it is full: of the next such write a part is there. */
+    public void leaveRoomFor(int growths) {
+        room = growths;
+    }
+
+    private void grow() throws IOException {
+        if (room == 0) {
+            throw new IOException("No space left on device");
+        }
+        room--;
+    }
+
     public int steps() {
         return steps;
     }
@@ -204,6 +218,7 @@ public final class SimulatedDisk implements Directory {
         if (names.containsKey(name)) {
             throw new FileAlreadyExistsException(name);
         }
+        grow();
         Content fresh = new Content();
         change(all -> all.put(name, fresh));
         return new OpenFile(fresh);
@@ -262,6 +277,12 @@ public final class SimulatedDisk implements Directory {
 
         @Override
         public void write(byte[] bytes, int from, int length, long offset) throws IOException {
+            if (offset + length > size()) {
+                if (room == 0) {
+                    change(new Change(false, offset, Arrays.copyOfRange(bytes, from, from + length / 2)));
+                }
+                grow();
+            }
             change(new Change(false, offset, Arrays.copyOfRange(bytes, from, from + length)));
         }
 

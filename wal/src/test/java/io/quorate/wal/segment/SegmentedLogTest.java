@@ -16,8 +16,10 @@ import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.SliceLimits;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -82,6 +84,62 @@ class SegmentedLogTest {
 
     private static String read(SegmentedLog log, Lsn lsn) throws IOException {
         return log.read(lsn, new SliceLimits(1, 1)).get(0).payload().utf8();
+    }
+
+    @Test
+    void aDiskThatIsFullAtAnyWriteOfSomeRotationsLosesNothingAndGoesOnOnceThereIsRoom() throws IOException {
+        for (int room = 0, rotations = 0; rotations < 3; room++) {
+            SimulatedDisk disk = new SimulatedDisk();
+            SegmentedLog log = SegmentedLog.open(disk, LogLife.IDENTITY, LogLife.SMALL);
+            disk.leaveRoomFor(room);
+            List<LogRecord> acknowledged = new ArrayList<>();
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 10_000; i++) {
+                            LogRecord record = record(i + "x".repeat(i * 97 % 400));
+                            log.append(record, 1, 0, Durability.GROUP_COMMIT);
+                            acknowledged.add(record);
+                        }
+                    })
+                    .hasMessageContaining("No space left");
+            disk.leaveRoomFor(Integer.MAX_VALUE);
+            assertThatThrownBy(() -> append(log, 1)).hasMessageContaining("open it again");
+            rotations = log.sealed().size();
+            log.close();
+
+            try (SegmentedLog again = SegmentedLog.open(disk, LogLife.IDENTITY, LogLife.SMALL)) {
+                assertThat(LogLife.readAll(again).stream().map(LogEntry::record).limit(acknowledged.size()))
+                        .as("room for %d", room)
+                        .isEqualTo(acknowledged);
+                assertThat(read(again, again.append(record("more"), 1, 0, Durability.SYNC)))
+                        .isEqualTo("more");
+            }
+        }
+    }
+
+    @Test
+    void aTornTailIsCutAndToldOf() throws IOException {
+        SimulatedDisk disk = new SimulatedDisk();
+        SegmentedLog log = SegmentedLog.open(disk, LogLife.IDENTITY, LogLife.SMALL, new Lsn(1), neverSynced -> {});
+        log.append(record("whole"), 1, 0, Durability.SYNC);
+        log.append(record("torn"), 1, 0, Durability.ASYNC);
+        String name = SegmentFormat.nameOf(1);
+        disk.open(name).truncate(new String(disk.contentOf(name), StandardCharsets.ISO_8859_1).indexOf("torn"));
+
+        try (SegmentedLog again = SegmentedLog.open(disk, LogLife.IDENTITY, LogLife.SMALL)) {
+            assertThat(again.last()).isEqualTo(new Lsn(1));
+            assertThat(again.mended()).singleElement().asString().contains(name);
+        }
+    }
+
+    @Test
+    void aSegmentEndsByTheAgeOfItsFirstEntry() throws IOException {
+        long age = LogLife.SMALL.segmentAge().toMillis();
+        try (SegmentedLog log = open()) {
+            for (long time : new long[] {5, 4 + age, 5 + age}) {
+                log.append(record("entry"), 1, time, Durability.NONE);
+            }
+            assertThat(log.sealed()).extracting(SealedSegment.Range::last).containsExactly(new Lsn(2));
+        }
     }
 
     @Test
