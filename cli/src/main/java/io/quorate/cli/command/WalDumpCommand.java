@@ -5,6 +5,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.segment.LogDump;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -41,6 +42,20 @@ final class WalDumpCommand extends WalCommand.OnDirectory implements Callable<In
             description = "How many at most, up to a million. Default: all.")
     private Integer most;
 
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            converter = Converters.Moment.class,
+            description = "No entries before this time of the log, as 2026-12-18T09:59:00Z. Default: all.")
+    private Instant since;
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            converter = Converters.Moment.class,
+            description = "None behind this time. Default: all.")
+    private Instant until;
+
     private int printed;
 
     @Override
@@ -66,6 +81,13 @@ final class WalDumpCommand extends WalCommand.OnDirectory implements Callable<In
 
     /** @return whether to go on */
     private boolean print(LogEntry entry) {
+        Instant time = Instant.ofEpochMilli(entry.timestampMillis());
+        if (until != null && time.isAfter(until)) {
+            return false;
+        }
+        if (since != null && time.isBefore(since)) {
+            return true;
+        }
         output().line(output().json() ? (printed > 0 ? "," : "") + Output.toJson(json(entry)) : line(entry));
         printed++;
         return most == null || printed < most;

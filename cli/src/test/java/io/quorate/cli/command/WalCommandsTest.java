@@ -86,6 +86,9 @@ class WalCommandsTest {
         assertThat(shown.path("segments").path(0).path("sealed").asBoolean()).isTrue();
         assertThat(wal("dump", "--from", "120", "--count", "2").out().lines())
                 .containsExactly("120\t3\t120000\tUSER\t0/0\tentry 120", "121\t3\t121000\tUSER\t0/0\tentry 121");
+        assertThat(wal("dump", "--since", "1970-01-01T00:02:00Z", "--until", "1970-01-01T00:02:01Z")
+                        .out())
+                .isEqualTo(wal("dump", "--from", "120", "--count", "2").out());
     }
 
     @Test
