@@ -2,6 +2,7 @@ package io.quorate.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
@@ -111,6 +112,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
                 next = slice.next();
             }
             out.force(true);
+            DurableFiles.syncDirectory(file.toAbsolutePath().getParent());
         } catch (FileAlreadyExistsException e) {
             throw new CommandFailure(ExitCode.USAGE, file + " exists already; nothing was changed");
         } catch (IOException e) {

@@ -59,6 +59,47 @@ class StandbyGuideTest {
     }
 
     @Test
+    void whatOnlyTheOldPrimaryHasIsSavedAndCountedBeforeItRejoins() throws IOException {
+        try (LocalNodes a = new LocalNodes(Files.createDirectory(directory.resolve("a")), 1, "");
+                LocalNodes b = new LocalNodes(Files.createDirectory(directory.resolve("b")), 1, "")) {
+            a.start(1);
+            b.start(1);
+            String atA = " --server " + a.address(1);
+            String atB = " --server " + b.address(1);
+            run("init" + atA);
+            run("init" + atB);
+            run("shards create orders --application log --replicas 1" + atA);
+            run("standby create orders --application log --replicas 1" + atB);
+            run("standby attach orders " + b.address(1) + atA);
+            run("log append orders --input " + Files.writeString(directory.resolve("1"), "shared\n") + atA);
+            awaitAll("standby list orders" + atA);
+            b.stopAll();
+            run("log append orders --input " + Files.writeString(directory.resolve("2"), "lost 1\nlost 2\n") + atA);
+            a.stopAll();
+            b.start(1);
+            run("standby promote orders --yes" + atB);
+            a.start(1);
+            awaitFork(a.address(1));
+
+            List<String> back = block(3, a.address(1), b.address(1));
+            assertThat(run(back.get(0)).out()).contains("2 entries behind entry");
+
+            assertThat(Files.readAllLines(directory.resolve("lost")))
+                    .satisfiesExactly(line -> assertThat(line).contains("lost 1"), line -> assertThat(line)
+                            .contains("lost 2"));
+            run(back.get(1));
+            awaitAll("standby list orders" + atB);
+        }
+    }
+
+    private static void awaitFork(String servers) {
+        await("it has heard of its successor").atMost(PATIENCE).until(() -> CommandRun.of(
+                        "status", "--json", "--server", servers)
+                .out()
+                .matches("(?s).*\"fork\" ?: ?\\d.*"));
+    }
+
+    @Test
     void aSecondClusterTakesOverAsItSays() throws IOException {
         Path first = Files.createDirectory(directory.resolve("a"));
         Path second = Files.createDirectory(directory.resolve("b"));
@@ -96,10 +137,7 @@ class StandbyGuideTest {
             for (int node = 1; node <= 3; node++) {
                 b.start(node);
             }
-            await("it has heard of its successor").atMost(PATIENCE).until(() -> CommandRun.of(
-                            "status", "--json", "--server", atB)
-                    .out()
-                    .matches("(?s).*\"fork\" ?: ?\\d.*"));
+            awaitFork(atB);
             List<String> back = block(3, atB, atA);
             CommandRun rejoined = CommandRun.of((back.get(0) + " --timeout 60s").split(" +"));
             assertThat(rejoined.status()).as("%s", rejoined).isIn(ExitCode.OK.status(), ExitCode.REFUSED.status());
