@@ -4,7 +4,6 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
@@ -88,31 +87,15 @@ public final class KvMirror implements Subscriber {
         return Bytes.utf8(lsn + " " + source);
     }
 
-    private static List<KvCommand.Write> writes(LogEntry entry) {
-        KvCommand command;
-        try {
-            command = KvCommand.decode(entry.payload());
-        } catch (CorruptFormatException e) {
-            return List.of(); // the application refused it
-        }
-        return command instanceof KvCommand.Transaction transaction
-                ? transaction.writes()
-                : List.of((KvCommand.Write) command);
-    }
-
-    private static boolean begins(Bytes key, Bytes with) {
-        return key.length() >= with.length() && key.slice(0, with.length()).equals(with);
-    }
-
     /** What users' entries write, by key: the entries that put a value, and 0 for those that remove it. */
     private Map<Bytes, Set<Long>> changes(List<LogEntry> entries) {
         Map<Bytes, Set<Long>> changes = new LinkedHashMap<>();
         for (LogEntry entry : entries) {
-            List<KvCommand.Write> writes = writes(entry);
-            boolean isMirrors = writes.stream().anyMatch(write -> begins(write.key(), POSITION_PREFIX));
+            List<KvCommand.Write> writes = KvFilter.writesOf(entry);
+            boolean isMirrors = writes.stream().anyMatch(write -> KvFilter.begins(write.key(), POSITION_PREFIX));
             passed += isMirrors ? 1 : MOST_PASSED;
             for (KvCommand.Write write : isMirrors ? List.<KvCommand.Write>of() : writes) {
-                if (begins(write.key(), prefix)) {
+                if (KvFilter.begins(write.key(), prefix)) {
                     changes.computeIfAbsent(write.key(), key -> new HashSet<>())
                             .add(write instanceof KvCommand.Put ? entry.lsn().value() : 0L);
                 }

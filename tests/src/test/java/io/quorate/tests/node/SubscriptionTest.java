@@ -1,0 +1,165 @@
+package io.quorate.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.kv.KvEntry;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.subscribe.KvFilter;
+import io.quorate.statemachine.subscribe.KvMirror;
+import io.quorate.statemachine.subscribe.Subscriber;
+import io.quorate.statemachine.subscribe.Subscription;
+import io.quorate.tests.cluster.Ledger;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.SlotCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Subscribers that end at the worst moment, between clusters that are restarted. */
+class SubscriptionTest {
+    private static final ShardId SHARD = new ShardId("s1");
+    private static final String SLOT = "reader";
+
+    @TempDir
+    Path directory;
+
+    /** A cluster of one node, whose key-value shard has a slot. */
+    private final class Side implements AutoCloseable {
+        private final Nodes nodes;
+        private final ClusterAdmin admin;
+        private final QuorateClient client;
+        private final KvClient kv;
+
+        Side(String name) throws IOException {
+            nodes = new Nodes(directory.resolve(name), node -> new Ledger());
+            nodes.start("n1");
+            admin = nodes.admin();
+            admin.init(1);
+            admin.createShard(SHARD, KvApplication.NAME, List.of(), 1);
+            admin.changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, SLOT));
+            client = nodes.client();
+            kv = KvClient.of(client.shard(SHARD));
+        }
+
+        Lsn put(String key, String value) {
+            return kv.put(Bytes.utf8(key), Bytes.utf8(value)).lsn().orElseThrow();
+        }
+
+        KvEntry get(String key) {
+            return kv.get(Bytes.utf8(key)).orElseThrow();
+        }
+
+        void restart() throws IOException {
+            nodes.stop("n1");
+            nodes.start("n1");
+        }
+
+        KvMirror mirrorTo(Side other) {
+            UUID group = nodes.node("n1")
+                    .host()
+                    .orElseThrow()
+                    .find(SHARD)
+                    .orElseThrow()
+                    .descriptor()
+                    .groupId();
+            return new KvMirror(kv, group, other.kv, SLOT, Bytes.EMPTY);
+        }
+
+        void deliver(Subscriber to, Lsn upTo) {
+            deliver(entry -> true, to, upTo);
+        }
+
+        void deliver(Predicate<LogEntry> filter, Subscriber to, Lsn upTo) {
+            Subscription subscription = new Subscription(admin, SHARD, SLOT, filter, to);
+            while (subscription.delivered().compareTo(upTo) < 0) {
+                subscription.deliver();
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            client.close();
+            admin.close();
+            nodes.close();
+        }
+    }
+
+    /** Ends between taking entries and their confirmation. */
+    private static Subscriber crashing(Subscriber subscriber) {
+        return (entries, upTo) -> {
+            subscriber.take(entries, upTo);
+            if (!entries.isEmpty()) {
+                throw new IllegalStateException("crash");
+            }
+        };
+    }
+
+    @Test
+    void whoStoresItsPositionIsGivenNothingTwiceThoughTheSlotKnowsLess() throws IOException {
+        try (Side a = new Side("a");
+                Side b = new Side("b")) {
+            Lsn first = a.put("k1", "one");
+            KvMirror twin = a.mirrorTo(b);
+            assertThatThrownBy(() -> a.deliver(crashing(a.mirrorTo(b)), first)).hasMessage("crash");
+            KvEntry once = b.get("k1");
+            assertThatThrownBy(() -> a.deliver(twin, first)).isInstanceOf(KvMirror.MovedException.class);
+            a.restart();
+            b.restart();
+            String large = "x".repeat(150_000); // two are more than a transaction takes
+            a.put("k2", large);
+            Lsn last = a.put("k3", large);
+
+            a.deliver(a.mirrorTo(b), last);
+
+            assertThat(b.get("k1").version()).isEqualTo(once.version());
+            assertThat(List.of(b.get("k2").value(), b.get("k3").value())).containsOnly(Bytes.utf8(large));
+        }
+    }
+
+    @Test
+    void whatCameFromTheOtherSideDoesNotGoBackThoughNoPrefixKeepsIt() throws IOException {
+        try (Side a = new Side("a");
+                Side b = new Side("b")) {
+            Lsn own = a.put("of a", "1");
+            a.deliver(a.mirrorTo(b), own);
+
+            b.deliver(b.mirrorTo(a), b.put("of b", "2"));
+
+            assertThat(b.get("of a").value().utf8() + a.get("of b").value().utf8())
+                    .isEqualTo("12");
+            assertThat(a.get("of a").version()).isEqualTo(own.value());
+        }
+    }
+
+    @Test
+    void whoStoresNoPositionIsGivenWhatItsFilterWantsAtLeastOnce() throws IOException {
+        try (Side a = new Side("a")) {
+            a.put("eu/1", "v");
+            a.kv.delete(Bytes.utf8("us/1"));
+            Lsn wanted = a.kv.delete(Bytes.utf8("eu/1")).lsn().orElseThrow();
+            KvFilter filter = new KvFilter(KvCommand.Delete.class, Bytes.utf8("eu/"));
+            List<LogEntry> given = new ArrayList<>();
+            Subscriber subscriber = (entries, upTo) -> given.addAll(entries);
+            assertThatThrownBy(() -> a.deliver(filter, crashing(subscriber), wanted))
+                    .hasMessage("crash");
+            a.restart();
+
+            a.deliver(filter, subscriber, a.put("eu/2", "v"));
+
+            assertThat(given).extracting(LogEntry::lsn).containsExactly(wanted, wanted);
+        }
+    }
+}
