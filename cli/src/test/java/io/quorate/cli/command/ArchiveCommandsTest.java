@@ -3,6 +3,10 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchiveManifest;
+import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -106,11 +111,72 @@ class ArchiveCommandsTest {
 
             CommandRun withoutKey = CommandRun.of("archive", "list", there.toString());
             assertThat(withoutKey.err()).contains("manifest/", "encrypted");
+            Path other = Files.writeString(directory.resolve("other"), "ffeeddccbbaa99887766554433221100\n");
+            assertThat(CommandRun.of("archive", "list", there.toString(), "--key", other.toString())
+                            .err())
+                    .contains("does not go with this key");
             damageSomething(there.resolve("log"));
             CommandRun damaged = CommandRun.of("archive", "verify", there.toString(), "--key", key.toString());
             assertThat(damaged.status()).isEqualTo(ExitCode.FAILED.status());
             assertThat(damaged.out()).contains("object log/", "NOT WHOLE");
         }
+    }
+
+    @Test
+    void aRestoreBeginsWithAStateWhereOldLogWasLetGoAndGoesOnWhereItBrokeOff() throws IOException {
+        Path there = directory.resolve("archive");
+        try (LocalNodes nodes = new LocalNodes(directory, 1, "")) {
+            nodes.start(1);
+            String at = " --server " + nodes.address(1);
+            run("init" + at);
+            run("shards create orders --replicas 1" + at);
+            long early = lsnOf("kv put orders early yes" + at);
+            run("archive start orders " + there + " --flush 1s --state-every 1s --keep 1s" + at);
+            await("the first entries are let go")
+                    .atMost(PATIENCE)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> {
+                        run("kv put orders k one" + at);
+                        return archiveHas(there, manifest -> manifest.pieces().stream()
+                                .allMatch(piece -> piece.first().value() > early));
+                    });
+            run("slots drop orders archive --yes" + at);
+            run("archive start orders " + there + " --flush 1s" + at); // no further state
+            long two = lsnOf("kv put orders k two" + at);
+            await("log behind the last state")
+                    .atMost(PATIENCE)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> {
+                        run("kv put orders k two" + at);
+                        return archiveHas(
+                                there,
+                                manifest -> manifest.end().value() >= two
+                                        && manifest.path(Lsn.ZERO, manifest.end(), Long.MAX_VALUE)
+                                                        .size()
+                                                > 3);
+                    });
+            run("slots drop orders archive --yes" + at);
+            await().atMost(PATIENCE).until(() -> Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().startsWith("archive-orders")));
+            String restore = "restore again --archive " + there + " --replicas 1" + at;
+
+            Files.move(there.resolve("log"), directory.resolve("away"));
+            assertThat(CommandRun.of((restore + " --timeout 60s").split(" ")).err())
+                    .contains("object log/", "--resume");
+            Files.move(directory.resolve("away"), there.resolve("log"));
+            run(restore + " --resume");
+
+            assertThat(run("kv get again early" + at).out().strip()).isEqualTo("yes");
+            assertThat(run("kv get again k" + at).out().strip()).isEqualTo("two");
+        }
+    }
+
+    private static boolean archiveHas(Path archive, Predicate<ArchiveManifest> what) throws IOException {
+        return Files.exists(archive)
+                && Archive.find(new DirectoryArchiveStore(archive))
+                        .map(Archive::manifest)
+                        .filter(what)
+                        .isPresent();
     }
 
     private static void damageSomething(Path objects) throws IOException {

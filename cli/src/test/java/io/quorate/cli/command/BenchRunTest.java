@@ -15,8 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The benchmarks as commands, with the processes that they start; as short as they get, so that figures mean nothing. */
 class BenchRunTest {
+    private static final String QUICK = "--jvm-arg=-XX:TieredStopAtLevel=1";
     private static final List<String> SHORT =
-            List.of("--duration", "1s", "--warmup-min", "0s", "--warmup-max", "1s", "--heap", "256m");
+            List.of("--duration", "1s", "--warmup-min", "0s", "--warmup-max", "1s", "--heap", "256m", QUICK);
 
     @TempDir
     private Path directory;
@@ -81,6 +82,17 @@ class BenchRunTest {
         assertThat(run.out()).contains("quorate 1", "the throughput of bare Ratis tuned");
         assertThat(page).content().contains("</html>", "quorate").doesNotContain("src=\"http");
         assertThatNothingIsLeftBut("bench.json", "bench.html");
+    }
+
+    @Test
+    void shippingToAStandbyIsMeasured() throws Exception {
+        List<String> little =
+                List.of("--entries", "2000", "--rounds", "2", "--duration", "1s", "--heap", "256m", QUICK);
+        JsonNode report = json(run(little, "bench", "ship", "--json").out());
+        assertThat(report.path("entries").asLong()).isEqualTo(2000);
+        assertThat(report.path("seconds")).hasSize(2);
+        assertThat(report.path("entriesPerSecond").asDouble()).isPositive();
+        assertThatNothingIsLeftBut();
     }
 
     @Test

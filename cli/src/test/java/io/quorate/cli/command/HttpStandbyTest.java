@@ -106,6 +106,8 @@ class HttpStandbyTest {
             assertRefused(401, "headers Quorate-Time", request, Map.of());
             assertRefused(401, "signature does not match", new byte[] {1}, seal.seal(request));
             assertRefused(400, "malformed", new byte[] {1}, seal.seal(new byte[] {1}));
+            byte[] oversized = new byte[(8 << 20) + 1];
+            assertRefused(413, "more than", oversized, seal.seal(oversized));
             ShipSeal late = new ShipSeal(KEY, () -> Instant.now().minusSeconds(3600));
             assertRefused(401, "more than 60 s apart", request, late.seal(request));
             ShipSeal other = new ShipSeal(new byte[32], InstantSource.system());
