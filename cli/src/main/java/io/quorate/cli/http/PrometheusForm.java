@@ -7,6 +7,7 @@ import com.codahale.metrics.Metric;
 import com.codahale.metrics.Timer;
 import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.Type;
+import io.quorate.statemachine.metrics.BucketTimer;
 import java.util.List;
 
 /**
@@ -14,7 +15,7 @@ import java.util.List;
  * the name. Pure.
  *
  * @param name of the family; of a counter without {@code _total}
- * @param type counter, gauge or summary
+ * @param type counter, gauge, histogram or summary
  * @param scale what values are multiplied with
  */
 record PrometheusForm(String name, Type type, double scale) {
@@ -22,7 +23,7 @@ record PrometheusForm(String name, Type type, double scale) {
     private static final double MILLIS = 1e-3;
     private static final double MEBIBYTES = 1 << 20;
 
-    /** How gauges of Ratis, whose names say no unit or another, are named here. The first that matches counts. */
+    /** How gauges that only grow, and those of Ratis whose names say no unit or another, are named here. The first that matches counts. */
     private record GaugeRule(String suffix, String instead, Type type, double scale) {}
 
     private static final List<GaugeRule> GAUGES = List.of(
@@ -36,6 +37,7 @@ record PrometheusForm(String name, Type type, double scale) {
             new GaugeRule("_hit_rate", "_hit_ratio", Type.GAUGE, 1),
             new GaugeRule("_miss_rate", "_miss_ratio", Type.GAUGE, 1),
             new GaugeRule("_entry_count", "_entries", Type.GAUGE, 1),
+            new GaugeRule("_total", "", Type.COUNTER, 1),
             new GaugeRule("_count", "", Type.GAUGE, 1));
 
     /** @param dropwizardName with labels or without */
@@ -43,7 +45,8 @@ record PrometheusForm(String name, Type type, double scale) {
         int end = dropwizardName.indexOf(';');
         String name = Collector.sanitizeMetricName(end < 0 ? dropwizardName : dropwizardName.substring(0, end));
         if (metric instanceof Timer) {
-            return new PrometheusForm(name.endsWith("_seconds") ? name : name + "_seconds", Type.SUMMARY, NANOS);
+            Type type = metric instanceof BucketTimer ? Type.HISTOGRAM : Type.SUMMARY;
+            return new PrometheusForm(name.endsWith("_seconds") ? name : name + "_seconds", type, NANOS);
         }
         if (metric instanceof Counter || metric instanceof Meter) {
             return new PrometheusForm(

@@ -10,15 +10,17 @@ import com.codahale.metrics.Snapshot;
 import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;
+import io.quorate.statemachine.metrics.BucketTimer;
 import io.quorate.statemachine.metrics.RecentSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
  * Metrics of Dropwizard as families of Prometheus: one family a name, with a help text, the units of {@link PrometheusForm}, and for
- * a summary quantiles of recent values, {@code _count} and {@code _sum}. Of one thread.
+ * a timing its buckets or quantiles of recent values, {@code _count} and {@code _sum}. Of one thread.
  */
 final class RegistryFamilies {
     private static final double[] QUANTILES = {0.5, 0.75, 0.95, 0.99, 0.999};
@@ -62,18 +64,33 @@ final class RegistryFamilies {
             samples.add(sample(form.sample(), labels, number(gauge.getValue()) * form.scale()));
         } else if (metric instanceof Sampling sampling) {
             Snapshot snapshot = sampling.getSnapshot();
-            for (double quantile : QUANTILES) {
-                Map<String, String> more = new TreeMap<>(labels);
-                more.put("quantile", Collector.doubleToGoString(quantile));
-                samples.add(sample(form.name(), more, snapshot.getValue(quantile) * form.scale()));
+            long count = ((Counting) metric).getCount();
+            if (metric instanceof BucketTimer timer) {
+                SortedMap<Double, Long> counts = timer.countsUpTo();
+                counts.forEach((bound, values) ->
+                        samples.add(sample(form.name() + "_bucket", with(labels, "le", bound), values)));
+                count = counts.get(counts.lastKey()); // of the same moment
+            } else {
+                for (double quantile : QUANTILES) {
+                    samples.add(sample(
+                            form.name(),
+                            with(labels, "quantile", quantile),
+                            snapshot.getValue(quantile) * form.scale()));
+                }
             }
-            samples.add(sample(form.name() + "_count", labels, ((Counting) metric).getCount()));
+            samples.add(sample(form.name() + "_count", labels, count));
             if (snapshot instanceof RecentSnapshot recent) {
                 samples.add(sample(form.name() + "_sum", labels, recent.sum() * form.scale()));
             }
         } else if (metric instanceof Counting counter) {
             samples.add(sample(form.sample(), labels, counter.getCount()));
         }
+    }
+
+    private static Map<String, String> with(Map<String, String> labels, String label, double value) {
+        Map<String, String> more = new TreeMap<>(labels);
+        more.put(label, Collector.doubleToGoString(value));
+        return more;
     }
 
     private static Sample sample(String name, Map<String, String> labels, double value) {

@@ -8,6 +8,8 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.Collector.MetricFamilySamples.Sample;
+import io.prometheus.client.Collector.Type;
+import io.quorate.statemachine.metrics.BucketTimer;
 import io.quorate.statemachine.metrics.RecentReservoir;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,33 @@ class RegistryFamiliesTest {
         assertThat(value("quorate_apply_seconds")).isEqualTo(0.02);
         assertThat(value("quorate_apply_seconds_count")).isEqualTo(1000);
         assertThat(value("quorate_apply_seconds_sum")).isCloseTo(20.0, org.assertj.core.data.Offset.offset(1e-6));
+    }
+
+    @Test
+    void aBucketCountsAllValuesUpToItsBoundAndThatIncluded() {
+        Timer timer = registry.register("quorate.apply", new BucketTimer());
+        List.of(10, 11, 25, 60_000).forEach(millis -> timer.update(millis, TimeUnit.MILLISECONDS));
+
+        assertThat(families().get(0).type).isEqualTo(Type.HISTOGRAM);
+        assertThat(families().get(0).samples)
+                .containsSubsequence(
+                        bucket("0.005", 0),
+                        bucket("0.01", 1),
+                        bucket("0.025", 3),
+                        bucket("50.0", 3),
+                        bucket("+Inf", 4));
+        assertThat(value("quorate_apply_seconds_count")).isEqualTo(4);
+    }
+
+    private static Sample bucket(String bound, long count) {
+        return new Sample("quorate_apply_seconds_bucket", List.of("le"), List.of(bound), count);
+    }
+
+    @Test
+    void aGaugeThatIsNamedAsATotalIsACounter() {
+        registry.registerGauge("quorate.standby.failures.total;slot=dr", () -> 2);
+        assertThat(families().get(0).type).isEqualTo(Type.COUNTER);
+        assertThat(value("quorate_standby_failures_total")).isEqualTo(2);
     }
 
     @Test

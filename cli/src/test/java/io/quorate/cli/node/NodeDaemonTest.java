@@ -264,7 +264,8 @@ class NodeDaemonTest {
                 .contains("quorate_shard_leader{shard=\"orders\",} 1.0")
                 .containsPattern("quorate_shard_applied_lsn\\{shard=\"orders\",} [1-9]")
                 .containsPattern("quorate_batch_records_count\\{shard=\"orders\",} [1-9]")
-                .containsPattern("quorate_batch_answer_seconds\\{quantile=\"0.99\",shard=\"orders\",} ")
+                .containsPattern("quorate_batch_answer_seconds_bucket\\{le=\"\\+Inf\",shard=\"orders\",} [1-9]")
+                .contains("# TYPE ratis_log_worker_sync_time_seconds histogram")
                 .containsPattern("quorate_batch_answer_seconds_sum\\{shard=\"orders\",} ")
                 .containsPattern("quorate_apply_seconds_count\\{shard=\"orders\",} [1-9]")
                 .contains("quorate_batcher_queued_records{shard=\"orders\",} 0.0")
@@ -293,7 +294,7 @@ class NodeDaemonTest {
                 assertThat(helps.get(name)).as("help of " + name).isNotBlank().doesNotContain("Measured by this node");
                 assertThat(name.endsWith("_total")).as(name).isEqualTo(words[3].equals("counter"));
                 assertThat(name).doesNotContainPattern("_(millis|ms|nanos|time|latency|megabytes|rate|count|sum)$");
-                if (words[3].equals("summary")) {
+                if (words[3].matches("summary|histogram")) {
                     assertThat(metrics).contains("\n" + name + "_count{", "\n" + name + "_sum{");
                 }
             }

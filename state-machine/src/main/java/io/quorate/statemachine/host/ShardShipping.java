@@ -77,8 +77,20 @@ public interface ShardShipping {
     /** The same, after which this one is never promoted again. */
     CompletableFuture<AppendOutcome> succeed(LogHistory successor, Duration timeout);
 
-    /** Who sends to the standby of a slot, on the leader, tells how that comes along from now on; an empty one ends it. */
-    void sending(String slot, Optional<Supplier<ShipProgress>> progress);
+    /** What the log of a slot is sent to. */
+    enum Receiver {
+        STANDBY,
+        ARCHIVE
+    }
+
+    /** Who sends the log of a slot, on the leader, tells how that comes along from now on. */
+    void sending(String slot, Receiver receiver, Supplier<ShipProgress> progress);
+
+    /** Ends {@link #sending}; may be repeated. */
+    void sendingEnded(String slot);
+
+    /** Bytes of the entries that are kept for slots from one on, here and in stripes; those of a segment count alike. */
+    long keptBytes(Lsn from);
 
     /** A standby answered: it has everything up to an entry, on the disks of a majority. */
     void standbyHas(String slot, Lsn lsn, Duration after);

@@ -13,6 +13,7 @@ import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +40,9 @@ final class RatisRegistry implements RatisMetricRegistry {
     @Override
     public Timekeeper timer(String name) {
         return timers.computeIfAbsent(name, n -> {
-            Timer timer = new Timer(new RecentReservoir());
+            Timer timer = name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME)
+                    ? new BucketTimer()
+                    : new Timer(new RecentReservoir());
             register(name, timer);
             return () -> {
                 Timer.Context running = timer.time();

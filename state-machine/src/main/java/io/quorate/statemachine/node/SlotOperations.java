@@ -43,8 +43,10 @@ final class SlotOperations {
         return DescriptorJson.object()
                 .put("applied", progress.applied().value())
                 .put("lagEntries", progress.lagEntries())
+                .put("lagBytes", progress.lagBytes())
                 .put("lagMillis", progress.lag().map(Duration::toMillis).orElse(null))
                 .put("sentBytes", progress.sentBytes())
+                .put("failures", progress.failures())
                 .put("problem", progress.problem().orElse(null));
     }
 

@@ -27,13 +27,12 @@ final class AwaitedStandbys {
         this.slots = slots;
     }
 
-    private List<String> awaited() {
+    private List<Slot> awaited() {
         List<Slot> all = slots.get();
         return all.isEmpty()
                 ? List.of()
                 : all.stream()
-                        .filter(slot -> slot.awaited() && slot.condition() == Slot.Condition.ACTIVE)
-                        .map(Slot::name)
+                        .filter(slot -> slot.awaited() && slot.condition() != Slot.Condition.PAUSED)
                         .toList();
     }
 
@@ -48,8 +47,8 @@ final class AwaitedStandbys {
 
     /** Answers an append, as soon as it may be. */
     void answer(PendingAppend append, AppendOutcome outcome) {
-        List<String> names = awaited();
-        if (names.isEmpty()
+        List<Slot> awaited = awaited();
+        if (awaited.isEmpty()
                 || !(outcome instanceof Committed committed)
                 || append.record().kind().isInternal()) {
             append.answer(outcome);
@@ -58,7 +57,12 @@ final class AwaitedStandbys {
         Set<String> missing = ConcurrentHashMap.newKeySet();
         missing.addAll(committed.missing());
         List<CompletableFuture<Void>> all = new ArrayList<>();
-        for (String name : names) {
+        for (Slot slot : awaited) {
+            String name = slot.name();
+            if (slot.condition() == Slot.Condition.INVALIDATED) { // it will never have it
+                missing.add("standby " + name);
+                continue;
+            }
             all.add(mark(name)
                     .await(committed.lsn().value(), append.deadlineNanos())
                     .exceptionally(late -> {

@@ -36,7 +36,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 
 /** {@link ShardShipping} of one replica in Raft mode. */
 final class LogShipping implements ShardShipping {
@@ -44,28 +43,21 @@ final class LogShipping implements ShardShipping {
     private final AppliedState state;
     private final ShardAppends appends;
     private final LogTailer tailer;
+    private final ShardSlots slots;
     private final PrimaryWatch primary;
     /** Of this leader, by slot. */
     private final Map<String, Supplier<ShipProgress>> standbys = new ConcurrentHashMap<>();
 
-    LogShipping(ShardContext shard, ShardAppends appends, LogTailer tailer, PrimaryWatch primary) {
+    LogShipping(ShardContext shard, ShardAppends appends, LogTailer tailer, ShardSlots slots, PrimaryWatch primary) {
         this.shard = shard;
         this.state = shard.state();
         this.appends = appends;
         this.tailer = tailer;
+        this.slots = slots;
         this.primary = primary;
-        ShardMetrics metrics = shard.metrics();
-        metrics.gauge("standby.lag.entries", () -> most(ShipProgress::lagEntries));
-        metrics.gauge(
-                "standby.lag.seconds",
-                () -> most(progress -> progress.lag().map(Duration::toMillis).orElse(0L)) / 1000.0);
-        metrics.gauge("standby.sent.bytes", () -> most(ShipProgress::sentBytes));
-        metrics.gauge("standby.problems", () -> standbys.values().stream()
-                .filter(progress -> progress.get().problem().isPresent())
-                .count());
-        metrics.gauge(
-                "standby.staleness.seconds",
-                () -> primary.staleness().map(Duration::toMillis).orElse(0L) / 1000.0);
+        shard.metrics().gauge("standby.staleness.seconds", () -> primary.staleness()
+                .map(ShardMetrics::seconds)
+                .orElse(Double.NaN));
     }
 
     @Override
@@ -106,8 +98,10 @@ final class LogShipping implements ShardShipping {
 
     @Override
     public CompletableFuture<ShipAnswer> follow(ShipRequest request, Duration timeout) {
-        primary.called(request.farewell());
         Optional<Rejected> refusal = appends.refusal().or(() -> objectionTo(request.record()));
+        if (refusal.filter(why -> why.reason() == RejectReason.OTHER_HISTORY).isEmpty()) { // else it is not the primary
+            primary.called(request.farewell());
+        }
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(answer(refusal.get()));
         }
@@ -218,8 +212,20 @@ final class LogShipping implements ShardShipping {
     }
 
     @Override
-    public void sending(String slot, Optional<Supplier<ShipProgress>> progress) {
-        progress.ifPresentOrElse(now -> standbys.put(slot, now), () -> standbys.remove(slot));
+    public void sending(String slot, Receiver receiver, Supplier<ShipProgress> progress) {
+        standbys.put(slot, progress);
+        shard.metrics().sending(slot, receiver, progress);
+    }
+
+    @Override
+    public void sendingEnded(String slot) {
+        standbys.remove(slot);
+        shard.metrics().sendingEnded(slot);
+    }
+
+    @Override
+    public long keptBytes(Lsn from) {
+        return slots.bytesFrom(from);
     }
 
     @Override
@@ -231,14 +237,6 @@ final class LogShipping implements ShardShipping {
     @Override
     public Optional<ShipProgress> progress(String slot) {
         return Optional.ofNullable(standbys.get(slot)).map(Supplier::get);
-    }
-
-    private long most(ToLongFunction<ShipProgress> number) {
-        return standbys.values().stream()
-                .map(Supplier::get)
-                .mapToLong(number)
-                .max()
-                .orElse(0);
     }
 
     @Override

@@ -1,18 +1,24 @@
 package io.quorate.statemachine.raft;
 
-import com.codahale.metrics.Clock;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
+import io.quorate.statemachine.host.ShardShipping.Receiver;
+import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.statemachine.metrics.BucketTimer;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.metrics.RecentReservoir;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.RejectReason;
+import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -20,6 +26,8 @@ import java.util.function.Supplier;
  * refused. Thread-safe. The registry ends with the replica.
  */
 final class ShardMetrics {
+    private static final String SLOT = "slot";
+
     private final MetricRegistry registry = new MetricRegistry();
     private final ShardId shard;
     private final Histogram batchRecords;
@@ -45,7 +53,7 @@ final class ShardMetrics {
         this.standby = timer("standby.answer");
         this.promotions = registry.counter(name("standby.promotions"));
         for (RejectReason reason : RejectReason.values()) {
-            String label = reason.name().toLowerCase(java.util.Locale.ROOT);
+            String label = reason.name().toLowerCase(Locale.ROOT);
             rejects.put(
                     reason,
                     registry.counter(metric("rejects").with("reason", label).toString()));
@@ -62,12 +70,39 @@ final class ShardMetrics {
     }
 
     private Timer timer(String name) {
-        return registry.register(name(name), new Timer(new RecentReservoir(), Clock.defaultClock()));
+        return registry.register(name(name), new BucketTimer());
     }
 
     /** Adds a number that is looked at when it is asked for. */
     void gauge(String name, Supplier<Number> value) {
         registry.register(name(name), (Gauge<Number>) value::get);
+    }
+
+    /** Shows how the log of a slot comes to its receiver, with the label {@code slot}, of which a shard has 64 at most. */
+    synchronized void sending(String slot, Receiver receiver, Supplier<ShipProgress> progress) {
+        sendingEnded(slot);
+        long begin = System.nanoTime();
+        Map<String, Function<ShipProgress, Number>> numbers = new HashMap<>();
+        numbers.put("lag.entries", ShipProgress::lagEntries);
+        numbers.put("lag.bytes", ShipProgress::lagBytes);
+        numbers.put(
+                receiver == Receiver.ARCHIVE ? "age.seconds" : "lag.seconds",
+                now -> seconds(now.lag().orElse(Duration.ofNanos(System.nanoTime() - begin))));
+        numbers.put("sent.bytes.total", ShipProgress::sentBytes);
+        numbers.put("failures.total", ShipProgress::failures);
+        numbers.put("problems", now -> now.problem().isPresent() ? 1 : 0);
+        String family = receiver.name().toLowerCase(Locale.ROOT) + ".";
+        numbers.forEach((name, number) -> registry.registerGauge(
+                metric(family + name).with(SLOT, slot).toString(), () -> number.apply(progress.get())));
+    }
+
+    synchronized void sendingEnded(String slot) {
+        registry.removeMatching(
+                (name, metric) -> slot.equals(MetricName.parse(name).labels().get(SLOT)));
+    }
+
+    static double seconds(Duration time) {
+        return time.toNanos() / 1e9;
     }
 
     MetricRegistry registry() {

@@ -49,21 +49,19 @@ final class ShardSlots {
 
     List<SlotStatus> all() {
         long applied = state.appliedLsn().value();
-        StateFacts facts = state.facts();
-        Lsn local = facts.slotNeed()
-                .map(SlotNeed::first)
-                .orElse(Lsn.ZERO); // what lies before it and is still here counts as striped
-        return facts.slots().stream()
+        return state.facts().slots().stream()
                 .map(slot -> new SlotStatus(
-                        slot, Math.max(0, applied - slot.confirmed().value()), heldBytes(slot, local)))
+                        slot,
+                        Math.max(0, applied - slot.confirmed().value()),
+                        slot.holdsBack() ? bytesFrom(slot.confirmed().next()) : 0))
                 .toList();
     }
 
-    private long heldBytes(Slot slot, Lsn local) {
-        Lsn first = slot.confirmed().next();
-        return slot.holdsBack()
-                ? entries.segments().bytesFrom(first.compareTo(local) > 0 ? first : local) + cold.bytesFrom(first)
-                : 0;
+    /** Of the entries that are kept from one on. */
+    long bytesFrom(Lsn first) {
+        // what lies before it and is still here counts as striped
+        Lsn local = state.facts().slotNeed().map(SlotNeed::first).orElse(Lsn.ZERO);
+        return entries.segments().bytesFrom(first.compareTo(local) > 0 ? first : local) + cold.bytesFrom(first);
     }
 
     /** The largest of a number of all slots that hold something back; 0 without any. */

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.client.core.Backoff;
+import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.archive.Archive;
@@ -52,6 +53,7 @@ final class Archiver implements Runnable, SlotSender {
     private volatile long archived;
     private volatile long bytes;
     private volatile long evenNanos = System.nanoTime();
+    private volatile long allFailures;
     private int failures;
     private boolean toldOfStrays;
 
@@ -67,7 +69,7 @@ final class Archiver implements Runnable, SlotSender {
 
     @Override
     public void start() {
-        source.shard().shipping().sending(source.slot(), Optional.of(this::progress));
+        source.shard().shipping().sending(source.slot(), ShardShipping.Receiver.ARCHIVE, this::progress);
         thread.start();
     }
 
@@ -96,6 +98,7 @@ final class Archiver implements Runnable, SlotSender {
             log.warn("[{}] nothing is archived: {}; tried again", source.name(), e.getMessage());
         }
         failures++;
+        allFailures++; // by this thread only
     }
 
     private LogHistory history() {
@@ -108,7 +111,8 @@ final class Archiver implements Runnable, SlotSender {
         ShardDescriptor shard = source.shard().descriptor();
         Archive archive = Archive.open(stores.apply(target.place()), shard.shard(), shard.application());
         ArchiveManifest manifest = archive.manifest();
-        Optional<String> objection = manifest.history().objectionTo(history(), manifest.end());
+        Optional<String> objection =
+                manifest.history().objectionTo(history(), manifest.end()).or(() -> objectionToEnd(manifest));
         if (objection.isPresent()) {
             throw new StandbyLostException(
                     "the archive at " + target.place() + " is not of this shard's log: " + objection.get());
@@ -138,6 +142,21 @@ final class Archiver implements Runnable, SlotSender {
                 return;
             }
         }
+    }
+
+    /** Histories do not tell where a shard was put back to an earlier image of its disks; the time of the last archived entry does. */
+    private Optional<String> objectionToEnd(ArchiveManifest manifest) {
+        for (ArchivePiece piece : manifest.pieces()) {
+            if (piece.kind() == Kind.LOG && piece.last().equals(manifest.logEnd())) {
+                return source.read(piece.last(), SlotSource.ONE, SlotSource.PATIENCE) // a new leader may still apply it
+                        .filter(here ->
+                                here.entries().stream().noneMatch(entry -> entry.timestampMillis() == piece.toMillis()))
+                        .map(here -> "its entry " + piece.last()
+                                + " is another one here, or missing; if this shard was put back to an earlier"
+                                + " state, archive it to another place");
+            }
+        }
+        return Optional.empty();
     }
 
     private boolean tidy(Archive archive) throws IOException {
@@ -271,13 +290,8 @@ final class Archiver implements Runnable, SlotSender {
     }
 
     private ShipProgress progress() {
-        long here = source.shard().status().applied().value();
-        return new ShipProgress(
-                new Lsn(archived),
-                Math.max(0, here - archived),
-                Optional.of(Duration.ofNanos(System.nanoTime() - evenNanos)),
-                bytes,
-                problem);
+        Duration age = Duration.ofNanos(System.nanoTime() - evenNanos);
+        return source.progress(new Lsn(archived), Optional.of(age), bytes, allFailures, problem);
     }
 
     @Override
@@ -289,6 +303,6 @@ final class Archiver implements Runnable, SlotSender {
     public void close() {
         closed = true;
         thread.interrupt();
-        source.shard().shipping().sending(source.slot(), Optional.empty());
+        source.shard().shipping().sendingEnded(source.slot());
     }
 }

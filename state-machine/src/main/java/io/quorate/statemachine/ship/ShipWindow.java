@@ -60,6 +60,14 @@ final class ShipWindow {
         takeAnswers(1);
     }
 
+    /** Takes answers as they come, until none is open or something else has ended: writers may wait for them. Else as {@link #send}. */
+    void takeAnswersUntil(CompletableFuture<?> other) {
+        while (!inFlight.isEmpty() && !other.isDone()) {
+            await(CompletableFuture.anyOf(inFlight.peek().answer(), other).exceptionally(toldLater -> null));
+            takeAnswers(SIZE);
+        }
+    }
+
     long sentBytes() {
         return sentBytes;
     }
@@ -76,7 +84,7 @@ final class ShipWindow {
         }
     }
 
-    private static ShipAnswer await(CompletableFuture<ShipAnswer> answer) {
+    private static <T> T await(CompletableFuture<T> answer) {
         try {
             return answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
@@ -14,11 +15,14 @@ import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 
 /** What a shard's leader offers to a sender, and the slot that it serves. Equal where the sender need not be another one. */
 record SlotSource(HostedShard shard, String slot, String target) {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final SliceLimits ONE = new SliceLimits(1, 1);
+    static final Duration PATIENCE = Duration.ofSeconds(20);
 
     String name() {
         return shard.descriptor().shard() + "/" + slot;
@@ -33,8 +37,15 @@ record SlotSource(HostedShard shard, String slot, String target) {
 
     /** Entries of any kind from an LSN on; empty if the log does not reach back that far. */
     Optional<LogSlice> read(Lsn next, SliceLimits limits, Duration wait) {
+        return read(next, limits, wait, slice -> {});
+    }
+
+    /** @param meanwhile may do other work until what it is given is done */
+    Optional<LogSlice> read(Lsn next, SliceLimits limits, Duration wait, Consumer<CompletableFuture<?>> meanwhile) {
+        CompletableFuture<LogSlice> slice = shard.shipping().tail(next, limits, wait);
+        meanwhile.accept(slice);
         try {
-            return Optional.of(shard.shipping().tail(next, limits, wait).join());
+            return Optional.of(slice.join());
         } catch (CompletionException e) {
             if (e.getCause() instanceof LogTruncatedException) {
                 return Optional.empty();
@@ -49,6 +60,13 @@ record SlotSource(HostedShard shard, String slot, String target) {
     /** What is sent of entries. */
     Bytes encode(int before, List<LogEntry> entries, Compression compression) {
         return shard.shipping().shipped(before, entries).encode(compression);
+    }
+
+    /** What a sender knows, and how much lies behind what its receiver has. */
+    ShipProgress progress(Lsn there, Optional<Duration> lag, long sentBytes, long failures, Optional<String> problem) {
+        long entries = Math.max(0, shard.status().applied().value() - there.value());
+        return new ShipProgress(
+                there, entries, shard.shipping().keptBytes(there.next()), lag, sentBytes, failures, problem);
     }
 
     /** Lets the log up to an entry go. */

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.client.core.Backoff;
+import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
@@ -33,6 +34,8 @@ final class StandbyShipper implements Runnable, SlotSender {
     private static final int STATE_BYTES = 256 << 10;
     private static final Duration IDLE = Duration.ofMillis(200);
     private static final Duration CONFIRM_EACH = Duration.ofSeconds(1);
+    /** Failures that make the pause longer, to under two seconds: a standby that is in reach must not take it for our end. */
+    private static final int MOST_COUNTED_WHERE_GREETED = 5;
 
     private final SlotSource source;
     private final ShipTarget target;
@@ -46,8 +49,14 @@ final class StandbyShipper implements Runnable, SlotSender {
     private volatile Optional<String> problem = Optional.of("not connected yet");
     private volatile long applied;
     private volatile long sentBytes;
+    private volatile long allFailures;
 
+    /** Since the standby last took something. */
     private int failures;
+
+    /** Whether the last attempt found the leader of the standby. */
+    private boolean greeted;
+
     private long confirmed;
     private long confirmedNanos;
     /** As {@link SlotSource#worthConfirming}. */
@@ -66,7 +75,7 @@ final class StandbyShipper implements Runnable, SlotSender {
 
     @Override
     public void start() {
-        source.shard().shipping().sending(source.slot(), Optional.of(this::progress));
+        source.shard().shipping().sending(source.slot(), ShardShipping.Receiver.STANDBY, this::progress);
         thread.start();
     }
 
@@ -75,11 +84,12 @@ final class StandbyShipper implements Runnable, SlotSender {
         Optional<String> next = Optional.empty();
         int tried = 0;
         while (!closed) {
+            greeted = false;
             boolean toldSo = next.isPresent();
             String address = next.orElse(
                     target.addresses().get(tried % target.addresses().size()));
             try (StandbyLink link = connect.apply(address)) {
-                next = ship(new ShipWindow(link, this::taken), address);
+                next = ship(link, address);
             } catch (StandbyRefusedException e) {
                 next = Optional.empty();
                 refused(e.answer());
@@ -93,9 +103,12 @@ final class StandbyShipper implements Runnable, SlotSender {
                 log.error("[{}] sending to {} met a bug; tried again", source.name(), address, e);
             }
 
-            if (next.isEmpty() || toldSo) { // two nodes may name each other for a while
+            if (greeted) {
+                next = Optional.of(address);
+                pause(Math.min(failures, MOST_COUNTED_WHERE_GREETED));
+            } else if (next.isEmpty() || toldSo) { // two nodes may name each other for a while
                 tried++;
-                pause();
+                pause(failures);
             }
         }
     }
@@ -107,21 +120,24 @@ final class StandbyShipper implements Runnable, SlotSender {
         }
         problem = Optional.of(why);
         failures++;
+        allFailures++;
     }
 
-    private void pause() {
+    private void pause(int failed) {
         try {
-            TimeUnit.NANOSECONDS.sleep(backoff.nanos(Math.max(0, failures - 1), random));
+            TimeUnit.NANOSECONDS.sleep(backoff.nanos(Math.max(0, failed - 1), random));
         } catch (InterruptedException e) {
             closed = true; // nobody else interrupts it
         }
     }
 
     /** Sends until something fails; or says where to go on. */
-    private Optional<String> ship(ShipWindow window, String address) {
+    private Optional<String> ship(StandbyLink link, String address) {
         source.checkLeads();
         news.begin();
-        ShipAnswer start = window.ask(request(List.of(), 0));
+        ShipWindow greeting = new ShipWindow(link, (answer, after) -> {}); // what it has may not be of this log
+        long begin = System.nanoTime();
+        ShipAnswer start = greeting.ask(request(List.of(), 0));
         if (start.refusal().isPresent()) {
             boolean elsewhere = !start.leader().isEmpty() && !start.leader().equals(address);
             if (elsewhere && !ShipTarget.isHttp(address)) { // nodes know each other by the port for consensus
@@ -129,20 +145,51 @@ final class StandbyShipper implements Runnable, SlotSender {
             }
             throw new StandbyRefusedException(start);
         }
-        log.info(
-                "[{}] sends to {} from entry {} on",
-                source.name(),
-                address,
-                start.applied().next());
+        greeted = true;
+        Duration after = Duration.ofNanos(System.nanoTime() - begin);
+        compareLast(greeting, start.applied());
+        heard(start, after);
+        if (failures == 0) {
+            log.info(
+                    "[{}] sends to {} from entry {} on",
+                    source.name(),
+                    address,
+                    start.applied().next());
+            problem = Optional.empty();
+        }
+        send(new ShipWindow(link, this::taken), start);
+        return Optional.empty();
+    }
 
-        failures = 0;
-        problem = Optional.empty();
+    /**
+     * Sends the standby its last entry again, which it refuses if it has another one there. Histories do not tell where a primary was put
+     * back to an earlier image of its disks.
+     */
+    private void compareLast(ShipWindow window, Lsn last) {
+        Lsn here = source.shard().status().applied();
+        if (last.compareTo(here) > 0) {
+            throw new StandbyLostException(
+                    "the standby has entries up to " + last + ", and this log ends with " + here
+                            + "; if that stays so, this shard was put back to an earlier state: promote the standby, or create it anew");
+        }
+        Standing own = source.shard().shipping().standing();
+        // of an entry that it wrote itself, as a primary, it knows no checksum
+        boolean isItsOwn =
+                own.history().lives().stream().anyMatch(life -> life.after().equals(last));
+        if (!isItsOwn) {
+            source.read(last, SlotSource.ONE, Duration.ZERO)
+                    .ifPresent(slice -> window.send(request(slice.entries(), 0)));
+            window.drain();
+        }
+    }
+
+    private void send(ShipWindow window, ShipAnswer start) {
         // of a copy that broke off with another leader only the whole helps
         Lsn next = start.copying() ? copyState(window).next() : start.applied().next();
         int before = 0;
         while (!closed) {
             source.checkLeads();
-            Optional<LogSlice> slice = source.read(next, REQUEST, IDLE);
+            Optional<LogSlice> slice = source.read(next, REQUEST, IDLE, window::takeAnswersUntil);
             if (slice.isEmpty()) {
                 next = copyState(window).next();
                 before = 0;
@@ -160,10 +207,8 @@ final class StandbyShipper implements Runnable, SlotSender {
                 before = last.checksum();
                 worthConfirming = SlotSource.worthConfirming(entries, worthConfirming);
             }
-            sentBytes = window.sentBytes();
             confirm();
         }
-        return Optional.empty();
     }
 
     private ShipRequest request(List<LogEntry> entries, int before) {
@@ -171,6 +216,7 @@ final class StandbyShipper implements Runnable, SlotSender {
     }
 
     private ShipRequest request(EntryKind kind, Bytes payload) {
+        sentBytes += payload.length(); // by this thread only
         return new ShipRequest(
                 target.shard().orElse(source.shard().descriptor().shard()),
                 news.token(),
@@ -185,7 +231,6 @@ final class StandbyShipper implements Runnable, SlotSender {
         source.shard().shipping().copyState(random.nextLong(1, Long.MAX_VALUE), STATE_BYTES, part -> {
             at[0] = part.copy().lsn();
             window.send(request(EntryKind.STATE, part.encode(target.compression())));
-            sentBytes = window.sentBytes();
             source.checkLeads();
             return !closed;
         });
@@ -194,6 +239,15 @@ final class StandbyShipper implements Runnable, SlotSender {
     }
 
     private void taken(ShipAnswer answer, Duration after) {
+        if (failures > 0) {
+            log.info("[{}] the standby takes what it is sent again", source.name());
+            failures = 0;
+            problem = Optional.empty();
+        }
+        heard(answer, after);
+    }
+
+    private void heard(ShipAnswer answer, Duration after) {
         applied = answer.applied().value();
         source.shard().shipping().standbyHas(source.slot(), answer.applied(), after);
         news.answered(answer);
@@ -223,8 +277,7 @@ final class StandbyShipper implements Runnable, SlotSender {
     }
 
     private ShipProgress progress() {
-        long here = source.shard().status().applied().value();
-        return new ShipProgress(new Lsn(applied), Math.max(0, here - applied), news.lag(), sentBytes, problem);
+        return source.progress(new Lsn(applied), news.lag(), sentBytes, allFailures, problem);
     }
 
     @Override
@@ -242,6 +295,6 @@ final class StandbyShipper implements Runnable, SlotSender {
     public void close() {
         closed = true;
         thread.interrupt();
-        source.shard().shipping().sending(source.slot(), Optional.empty());
+        source.shard().shipping().sendingEnded(source.slot());
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.archive.Archive;
@@ -11,6 +12,7 @@ import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
@@ -52,6 +54,43 @@ class ArchiverTest {
         return entries;
     }
 
+    /** As behind a shard that was put back to an image of its disks: one history, and other entries. */
+    @Test
+    void nothingIsAddedToAnArchiveThatEndsWithAnEntryThatTheShardHasForgotten() throws IOException {
+        Path place = directory.resolve("archive");
+        try (InProcessCluster cluster = new InProcessCluster(
+                        directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity());
+                Shipping shipping = new Shipping(cluster)) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            HostedShard leader = cluster.leader(shard);
+            Archive.PieceWriter forgotten = Archive.open(new DirectoryArchiveStore(place), shard.shard(), Ledger.NAME)
+                    .begin(Kind.LOG, "forgotten");
+            forgotten.put(Bytes.utf8("never read"));
+            forgotten.finish(new Archive.Content(
+                    new Lsn(1), new Lsn(1), 7, 7, leader.shipping().standing().history()));
+
+            archiveTo(place, leader);
+
+            await().atMost(PATIENCE).until(() -> shipping.progress(shard, SLOT)
+                    .flatMap(ShipProgress::problem)
+                    .orElse("")
+                    .contains("its entry 1 is another one here"));
+            assertThat(leader.metrics()
+                            .getGauges()
+                            .get("quorate.archive.problems;shard=s1;slot=archive")
+                            .getValue())
+                    .isEqualTo(1);
+            assertThat(leader.metrics().getNames()).contains("quorate.archive.age.seconds;shard=s1;slot=archive");
+        }
+    }
+
+    private static void archiveTo(Path place, HostedShard leader) {
+        leader.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE).join();
+        String target = "archive:" + place + " flush=1";
+        leader.changeSlot(new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false), PATIENCE)
+                .join();
+    }
+
     @Test
     void everyAcknowledgedEntryIsArchivedOnceOverFailoversAndOutagesOfTheArchive() throws IOException {
         Path place = directory.resolve("archive");
@@ -59,13 +98,7 @@ class ArchiverTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            cluster.leader(shard)
-                    .raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE)
-                    .join();
-            String target = "archive:" + place + " flush=1";
-            cluster.leader(shard)
-                    .changeSlot(new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false), PATIENCE)
-                    .join();
+            archiveTo(place, cluster.leader(shard));
             try (Shipping shipping = new Shipping(cluster);
                     QuorateClient client = cluster.client(UnaryOperator.identity());
                     Load load = Load.start(client.shard(shard.shard()), 4, 100)) {

@@ -182,7 +182,9 @@ class StandbyTest {
                         .withThrowableOfType(ExecutionException.class)
                         .withMessageContaining("standby");
 
-                assertThat(ships.progress(shard, SLOT).orElseThrow().problem()).isEmpty();
+                await().atMost(PATIENCE).until(() -> ships.progress(shard, SLOT)
+                        .filter(now -> now.problem().isEmpty())
+                        .isPresent());
                 first.leader(shard)
                         .shipping()
                         .demote(Optional.empty(), PATIENCE)
@@ -195,7 +197,9 @@ class StandbyTest {
                 follow(second, copy, first, false);
                 assertThat(append(second.leader(copy), "the other way")).isInstanceOf(Committed.class);
                 assertSame(second, copy, first, shard);
-                assertThat(back.progress(copy, SLOT).orElseThrow().problem()).isEmpty();
+                await().atMost(PATIENCE).until(() -> back.progress(copy, SLOT)
+                        .filter(now -> now.problem().isEmpty())
+                        .isPresent());
                 assertThat(first.leader(shard).slots())
                         .as("slots of what follows now")
                         .isEmpty();

@@ -1,0 +1,260 @@
+package io.quorate.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.statemachine.store.StateDigest;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.ship.Compression;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShipAnswer;
+import io.quorate.wal.ship.ShipRequest;
+import io.quorate.wal.ship.ShippedEntries;
+import io.quorate.wal.slot.Slot;
+import io.quorate.wal.slot.SlotCommand;
+import io.quorate.wal.slot.SlotCommand.Operation;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a primary and its standby make of batches, senders and standbys that are not as they should be. One node each. */
+class StandbyFaultsTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** For an append whose standby is not going to answer. */
+    private static final Duration IN_VAIN = Duration.ofSeconds(5);
+
+    private static final String SLOT = "dr";
+
+    @TempDir
+    Path directory;
+
+    private final List<Shipping> shipping = new ArrayList<>();
+    private InProcessCluster first;
+    private InProcessCluster second;
+    private HostedShard primary;
+    private HostedShard standby;
+
+    @BeforeEach
+    void start() {
+        first = new InProcessCluster(directory.resolve("a"), List.of(Ledger::new), UnaryOperator.identity());
+        second = new InProcessCluster(directory.resolve("b"), List.of(Ledger::new), UnaryOperator.identity());
+        primary = first.leader(first.found(1, "s1", Ledger.NAME));
+        standby = second.leader(second.foundStandby(1, "s1", Ledger.NAME));
+        primary.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE)
+                .join();
+    }
+
+    @AfterEach
+    void stop() {
+        shipping.forEach(Shipping::close);
+        first.close();
+        second.close();
+    }
+
+    private void change(SlotCommand command) {
+        assertThat(((Committed) primary.changeSlot(command, PATIENCE).join())
+                        .result()
+                        .refused())
+                .isFalse();
+    }
+
+    /** Writes wait for it. */
+    private void attach(InProcessCluster to, long maxBytes) {
+        change(new SlotCommand(
+                Operation.CREATE, SLOT, Lsn.ZERO, maxBytes, to.peer("n1").address(), true));
+    }
+
+    private static LogRecord record(String text) {
+        return LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
+    }
+
+    private Committed append(String text, Duration timeout) {
+        return (Committed)
+                primary.append(record(text), WriteConcern.MAJORITY, timeout).join();
+    }
+
+    private List<LogEntry> log() {
+        return primary.shipping()
+                .tail(new Lsn(1), new SliceLimits(100, 1 << 20), PATIENCE)
+                .join()
+                .entries();
+    }
+
+    private Bytes batch(List<LogEntry> entries) {
+        return primary.shipping().shipped(0, entries).encode(Compression.NONE);
+    }
+
+    private ShipAnswer send(Bytes batch, long token, boolean farewell) {
+        LogRecord record = LogRecord.sessionless(EntryKind.SHIPPED, batch);
+        return standby.shipping()
+                .follow(new ShipRequest(standby.descriptor().shard(), token, Lsn.ZERO, record, farewell), PATIENCE)
+                .join();
+    }
+
+    private Optional<RejectReason> send(Bytes batch) {
+        return send(batch, 0, false).refusal();
+    }
+
+    private void awaitProblem(String text) {
+        await(text).atMost(PATIENCE).until(() -> primary.shipping()
+                .progress(SLOT)
+                .flatMap(ShipProgress::problem)
+                .orElse("")
+                .contains(text));
+    }
+
+    private double metric(String name, String slot) {
+        return ((Number) primary.metrics()
+                        .getGauges()
+                        .get("quorate.standby." + name + ";shard=s1;slot=" + slot)
+                        .getValue())
+                .doubleValue();
+    }
+
+    @Test
+    void batchesThatAreRepeatedOutOfOrderCutOrFlippedChangeNothing() {
+        List.of("a", "b", "c", "d", "e").forEach(text -> append(text, PATIENCE));
+        List<LogEntry> log = log();
+        assertThat(send(batch(log.subList(0, 3)))).isEmpty();
+        StateDigest before = standby.digest().join();
+        Bytes rest = batch(log.subList(2, log.size()));
+        byte[] flipped = rest.toArray();
+        flipped[flipped.length - 1] ^= 1;
+
+        assertThat(send(batch(log.subList(0, 3)))).isEmpty();
+        assertThat(send(batch(log.subList(4, log.size())))).contains(RejectReason.GAP);
+        assertThat(send(rest.slice(0, rest.length() - 1))).contains(RejectReason.INVALID);
+        assertThat(send(Bytes.wrap(flipped))).contains(RejectReason.INVALID);
+
+        assertThat(standby.digest().join().sha256()).isEqualTo(before.sha256());
+        assertThat(standby.status().applied()).isEqualTo(new Lsn(3));
+        assertThat(send(rest)).isEmpty();
+        assertThat(standby.digest().join().sha256())
+                .isEqualTo(primary.digest().join().sha256());
+    }
+
+    /** As behind a primary that was put back to an image of its disks: one history, and other entries. */
+    @Test
+    void aStandbyWithAnEntryThatThePrimaryHasForgottenCountsForNothingAndIsSentNothing() {
+        attach(second, 0);
+        List<LogEntry> log = new ArrayList<>(log());
+        LogEntry last = log.get(log.size() - 1);
+        log.add(new LogEntry(last.lsn().next(), last.epoch(), last.timestampMillis(), record("forgotten")));
+        assertThat(send(batch(log))).isEmpty();
+        shipping.add(new Shipping(first));
+        awaitProblem("this log ends with");
+
+        assertThat(append("in its place", IN_VAIN).missing()).containsExactly("standby " + SLOT);
+        assertThat(append("behind it", IN_VAIN).missing()).containsExactly("standby " + SLOT);
+
+        awaitProblem("the logs differ");
+        primary.shipping().demote(Optional.empty(), PATIENCE).join();
+        double failures = metric("failures.total", SLOT);
+        await("also from a demoted primary")
+                .atMost(PATIENCE)
+                .until(() -> metric("failures.total", SLOT) > failures + 1);
+        assertThat(standby.status().applied()).isEqualTo(last.lsn().next());
+    }
+
+    /** A former primary remembers the checksum of the last entry that it followed, not of the last that it has. */
+    @Test
+    void theTwoMayChangePlacesAgainAndAgain() {
+        shipping.addAll(List.of(new Shipping(first), new Shipping(second)));
+        for (InProcessCluster to : List.of(second, first, second)) {
+            attach(to, 0);
+            assertThat(append("entry", PATIENCE).missing()).isEmpty();
+            primary.shipping().demote(Optional.empty(), PATIENCE).join();
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            standby.status().applied().equals(primary.status().applied()));
+            standby.shipping().promote(false, PATIENCE).join();
+            HostedShard former = primary;
+            primary = standby;
+            standby = former;
+        }
+    }
+
+    @Test
+    void writesSayThatAStandbyLacksThemAlsoOnceItsSlotIsInvalidated() {
+        attach(second, 100);
+        primary.append(record("x".repeat(1000)), WriteConcern.MAJORITY, PATIENCE);
+        await().atMost(PATIENCE).until(() -> primary.slots().get(0).slot().condition() == Slot.Condition.INVALIDATED);
+
+        assertThat(append("alone", PATIENCE).missing()).containsExactly("standby " + SLOT);
+    }
+
+    @Test
+    void aPauseLetsWritesGoOnAloneAndTheStandbyCatchesUpBehindIt() {
+        attach(second, 0);
+        shipping.add(new Shipping(first));
+        assertThat(append("both", PATIENCE).missing()).isEmpty();
+        change(SlotCommand.of(Operation.PAUSE, SLOT));
+        await("its metrics end with its sender").atMost(PATIENCE).until(() -> primary.metrics().getNames().stream()
+                .noneMatch(name -> name.contains(";slot=")));
+
+        assertThat(append("alone", PATIENCE).missing()).isEmpty();
+
+        change(SlotCommand.of(Operation.RESUME, SLOT));
+        Lsn last = append("both again", PATIENCE).lsn();
+        assertThat(standby.status().applied()).isGreaterThanOrEqualTo(last);
+    }
+
+    @Test
+    void aStandbyThatHangsHoldsNoOtherBackAndEachHasItsOwnNumbers() throws IOException {
+        try (ServerSocket hanging = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            change(new SlotCommand(
+                    Operation.CREATE, "slow", Lsn.ZERO, 0, "127.0.0.1:" + hanging.getLocalPort(), false));
+            attach(second, 0);
+            shipping.add(new Shipping(first));
+
+            for (int i = 0; i < 50; i++) {
+                assertThat(append("x".repeat(1000), PATIENCE).missing()).isEmpty();
+            }
+
+            await().atMost(PATIENCE)
+                    .until(() -> metric("lag.bytes", "slow") > 50_000 && metric("lag.bytes", SLOT) == 0);
+            assertThat(metric("lag.entries", "slow")).isGreaterThan(50);
+            assertThat(metric("lag.seconds", "slow")).isPositive();
+            assertThat(metric("problems", "slow")).isOne();
+            assertThat(metric("problems", SLOT)).isZero();
+        }
+    }
+
+    @Test
+    void theFarewellOfAnotherLogDoesNotEndTheWatchForThePrimary() {
+        append("entry", PATIENCE);
+        long token = send(batch(log()), 0, false).token();
+        send(batch(List.of()), token, false);
+        assertThat(standby.shipping().silence()).isPresent();
+        Bytes foreign = new ShippedEntries(LogHistory.of(new UUID(7, 7)), 0, List.of()).encode(Compression.NONE);
+
+        assertThat(send(foreign, 0, true).refusal()).contains(RejectReason.OTHER_HISTORY);
+
+        assertThat(standby.shipping().silence()).isPresent();
+        send(batch(List.of()), 0, true);
+        assertThat(standby.shipping().silence()).isEmpty();
+    }
+}
