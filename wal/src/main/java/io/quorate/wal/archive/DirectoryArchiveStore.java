@@ -3,8 +3,10 @@ package io.quorate.wal.archive;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -60,13 +62,19 @@ public final class DirectoryArchiveStore implements ArchiveStore {
         if (!Files.isDirectory(root)) {
             return List.of();
         }
-        try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(Files::isRegularFile)
-                    .filter(file -> !file.getFileName().toString().startsWith(UNFINISHED))
-                    .map(file -> root.relativize(file).toString())
-                    .filter(name -> name.startsWith(prefix))
-                    .sorted()
-                    .toList();
+        while (true) {
+            try (Stream<Path> files = Files.walk(root)) {
+                return files.filter(Files::isRegularFile)
+                        .filter(file -> !file.getFileName().toString().startsWith(UNFINISHED))
+                        .map(file -> root.relativize(file).toString())
+                        .filter(name -> name.startsWith(prefix))
+                        .sorted()
+                        .toList();
+            } catch (UncheckedIOException e) {
+                if (!(e.getCause() instanceof NoSuchFileException)) { // else a writer removed it meanwhile
+                    throw e.getCause();
+                }
+            }
         }
     }
 
