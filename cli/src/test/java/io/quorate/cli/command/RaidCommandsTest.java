@@ -76,7 +76,9 @@ class RaidCommandsTest {
     @Test
     @Order(1)
     void theLeaderMeasuresWhatThereIsAndWhatIsMissing() {
-        await("a look by the leader").atMost(Duration.ofSeconds(60)).until(() -> measured("objects") > 0);
+        await("a look by the leader")
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> measured("objects") > 0 && measured("object.bytes") > 0);
         assertThat(measured("object.bytes")).isEqualTo(3_000_001);
         assertThat(measured("missing.seats") + measured("problems")).isZero();
     }

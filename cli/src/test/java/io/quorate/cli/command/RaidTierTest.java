@@ -19,6 +19,7 @@ import io.quorate.wal.stripe.store.NewObject;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,13 +89,20 @@ class RaidTierTest {
                                     .path("files")
                                     .size()
                             == 2);
-            await().atMost(PATIENCE).untilAsserted(() -> {
-                cluster.json(
-                        ExitCode.OK, "snapshot", "take", "events"); // members hear of what was committed a little later
-                for (int node = 1; node <= 3; node++) {
-                    assertThat(keptBytes(node)).as("the open segment is left").isLessThan(70_000_000);
-                }
-            });
+            await().atMost(PATIENCE)
+                    .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+                    .untilAsserted(() -> {
+                        cluster.json(
+                                ExitCode.OK,
+                                "snapshot",
+                                "take",
+                                "events"); // members hear of what was committed a little later
+                        for (int node = 1; node <= 3; node++) {
+                            assertThat(keptBytes(node))
+                                    .as("the open segment is left")
+                                    .isLessThan(70_000_000);
+                        }
+                    });
             assertThat(read(admin, first)).isEqualTo(ENTRIES);
             JsonNode slot = cluster.json(ExitCode.OK, "slots", "list", "events")
                     .path("slots")

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -187,11 +188,16 @@ class TopologyGuideTest {
         Rejected nowhere = (Rejected) few.at(Bytes.utf8("a")).appendAndWait(Bytes.utf8("1"));
         assertThat(nowhere.message()).contains("route 'few' sends key", "to no shard");
         assertThatThrownBy(() -> Router.open(client, "fewer")).hasMessageContaining("no route 'fewer'");
-        CompletableFuture<Throwable> onItsThread = users.at(Bytes.utf8("a"))
-                .append(Bytes.utf8("no command"))
-                .handle((outcome, failure) ->
-                        catchThrowable(() -> users.at(Bytes.utf8("a")).appendAndWait(Bytes.EMPTY)));
-        assertThat(onItsThread.join()).isInstanceOf(IllegalStateException.class);
+        // where the answer is there already, what is attached runs on this thread
+        Throwable onItsThread = await().atMost(PATIENCE)
+                .until(
+                        () -> users.at(Bytes.utf8("a"))
+                                .append(Bytes.utf8("no command"))
+                                .handle((outcome, failure) -> catchThrowable(
+                                        () -> users.at(Bytes.utf8("a")).appendAndWait(Bytes.EMPTY)))
+                                .join(),
+                        Objects::nonNull);
+        assertThat(onItsThread).isInstanceOf(IllegalStateException.class);
         client.close();
         assertThat(users.at(Bytes.utf8("a")).append(Bytes.utf8("1")).join())
                 .isInstanceOfSatisfying(

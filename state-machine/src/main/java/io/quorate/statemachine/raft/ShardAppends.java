@@ -171,6 +171,7 @@ final class ShardAppends {
                 .setMessage(batch)
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
+        shard.metrics().submitted(batch.appends().size(), batch.getContent().size());
         CompletableFuture<RaftClientReply> reply;
         try {
             // the division's own method: the server's would hand it to another thread and wait for that one
@@ -178,7 +179,6 @@ final class ShardAppends {
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
-        shard.metrics().submitted(batch.appends().size(), batch.getContent().size());
         awaitOwnDisk(batch);
         return reply.thenCompose(answer -> {
             Throwable failure = answer.getException();

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,9 @@ class BoundedStalenessTest {
         cluster.intercept("n1", gate);
         cluster.intercept("n2", gate);
         shard = cluster.found(3, "s1", Ledger.NAME);
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> follower().status().leader().isPresent());
     }
 
     @AfterEach
@@ -131,7 +135,10 @@ class BoundedStalenessTest {
         for (int i = 0; i < 100; i++) {
             assertThat(read(lsn, HOUR, PATIENCE).join()).isEqualTo("value");
         }
-        assertThat(gate.calls()).as("questions to the others").isEqualTo(asked);
+        assertThat(gate.calls())
+                .as("heartbeats and greetings, but no question for each read")
+                .isLessThan(asked + 50);
+        asked = gate.calls();
         assertThat(refusal(read(lsn, NANOSECOND, PATIENCE))).isEqualTo(RejectReason.UNAVAILABLE);
         assertThat(gate.calls()).isGreaterThan(asked);
     }

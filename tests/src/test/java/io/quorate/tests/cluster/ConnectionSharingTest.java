@@ -181,14 +181,15 @@ class ConnectionSharingTest {
         List<CompletableFuture<AppendOutcome>> appends = new ArrayList<>();
         for (int i = 0; i < 2 * pipeline; i++) {
             appends.add(append(leader, i == 0 ? "hold" : "entry " + i));
+            long goal = before + Math.min(i + 1, pipeline);
+            Awaitility.await("as many batches committed as may be in flight")
+                    .atMost(PATIENCE)
+                    .until(() -> leader.status().committedIndex() >= goal);
         }
-        Awaitility.await("as many batches committed as may be in flight")
-                .atMost(PATIENCE)
-                .until(() -> leader.status().committedIndex() >= before + pipeline);
         assertThat(gauge(leader, "quorate.batcher.in_flight")).isEqualTo(pipeline);
         assertThat(gauge(leader, "quorate.batcher.queued.records"))
-                .as("the others wait, but for those that came while the last of these was made")
-                .isLessThanOrEqualTo(pipeline);
+                .as("the others wait")
+                .isEqualTo(pipeline);
         assertThat(appends).noneMatch(CompletableFuture::isDone);
         assertThat(leader.status().applied()).isEqualTo(new Lsn(1));
         gate.countDown();

@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -61,7 +62,7 @@ public final class InProcessCluster implements AutoCloseable {
     private final Map<String, ServerInterceptor> interceptors = new TreeMap<>();
     private final RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.lan());
     private final Map<String, Peer> peers = new TreeMap<>();
-    private final Map<String, RatisShardHost> running = new TreeMap<>();
+    private final Map<String, RatisShardHost> running = new ConcurrentSkipListMap<>();
 
     public InProcessCluster(
             Path directory, List<Supplier<Application>> applications, UnaryOperator<HostConfig> tuning) {

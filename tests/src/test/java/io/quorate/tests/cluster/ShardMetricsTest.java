@@ -2,6 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.codahale.metrics.Counting;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,35 +46,29 @@ class ShardMetricsTest {
             }
             HostedShard replica = cluster.leader(shard);
             MetricRegistry leader = replica.metrics();
-            long batches =
-                    leader.getHistograms().get("quorate.batch.records;shard=s1").getCount();
-            assertThat(batches).isPositive().isLessThanOrEqualTo(acknowledged + 10L);
-            assertThat(leader.getHistograms()
-                            .get("quorate.batch.bytes;shard=s1")
-                            .getCount())
-                    .isEqualTo(batches);
-            assertThat(leader.getTimers().get("quorate.batch.answer;shard=s1").getCount())
-                    .isEqualTo(batches);
-            assertThat(leader.getTimers().get("quorate.apply;shard=s1").getCount())
+            // what is measured is counted behind its answer
+            Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThat(count(leader, "batch.records"))
+                    .isBetween(1L, acknowledged + 10L)
+                    .isEqualTo(count(leader, "batch.bytes"))
+                    .isEqualTo(count(leader, "batch.answer")));
+            assertThat(count(leader, "apply"))
                     .as("batches of the store, each of one Raft entry or more")
                     .isBetween(1L, replica.status().committedIndex());
 
             replica.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE).join();
-            assertThat(leader.getTimers().get("quorate.read.probe;shard=s1").getCount())
-                    .isPositive();
+            Awaitility.await().atMost(PATIENCE).until(() -> count(leader, "read.probe") > 0);
             replica.checkpoint(PATIENCE).join();
-            assertThat(leader.getTimers().get("quorate.checkpoint;shard=s1").getCount())
-                    .isOne();
+            Awaitility.await().atMost(PATIENCE).until(() -> count(leader, "checkpoint") == 1);
 
             HostedShard follower = cluster.shard(cluster.follower(shard), shard);
             LogRecord stray = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("stray"));
             follower.append(stray, WriteConcern.MAJORITY, PATIENCE).join();
-            assertThat(follower.metrics()
-                            .getCounters()
-                            .get("quorate.rejects;reason=not_leader;shard=s1")
-                            .getCount())
-                    .isOne();
+            assertThat(count(follower.metrics(), "rejects;reason=not_leader")).isOne();
         }
+    }
+
+    private static long count(MetricRegistry registry, String name) {
+        return ((Counting) registry.getMetrics().get("quorate." + name + ";shard=s1")).getCount();
     }
 
     private static long gauge(MetricRegistry registry, String name) {

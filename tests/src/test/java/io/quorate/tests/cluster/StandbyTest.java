@@ -74,8 +74,10 @@ class StandbyTest {
                                 .lsn()
                                 .equals(digests.get(1).position().lsn()));
         assertThat(both.get(0).sha256()).isEqualTo(both.get(1).sha256());
-        Replicas.assertEqualState(primary, shard);
-        Replicas.assertEqualState(standby, copy);
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            Replicas.assertEqualState(primary, shard);
+            Replicas.assertEqualState(standby, copy);
+        });
         assertThat(Replicas.problems(standby, copy)).isEmpty();
     }
 

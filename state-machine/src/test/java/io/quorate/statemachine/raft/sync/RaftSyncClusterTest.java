@@ -64,8 +64,9 @@ class RaftSyncClusterTest {
         assertThat(sum(wires -> wires.leaderRequests.get())).isPositive();
         assertThat(failures).isEmpty();
         for (Map.Entry<String, RaftNode> node : nodes.entrySet()) {
-            VoteRecord mirrored = VoteMirror.read(node.getValue().current()).orElseThrow();
-            assertThat(disks.get(node.getKey()).vote()).contains(mirrored);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(disks.get(node.getKey()).vote())
+                            .contains(VoteMirror.read(node.getValue().current()).orElseThrow()));
         }
     }
 
