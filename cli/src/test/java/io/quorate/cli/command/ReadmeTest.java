@@ -236,7 +236,7 @@ class ReadmeTest {
         while (number.find()) {
             numbers.add(number.group());
         }
-        assertThat(numbers).contains("41,967", "283", "0.36").allMatch(performance::contains);
+        assertThat(numbers).contains("28,210", "581", "0.37").allMatch(performance::contains);
     }
 
     @Test
