@@ -85,6 +85,8 @@ class OptionValuesTest {
             Map.entry("--spares", NAMES),
             Map.entry("--to-lsn", List.of("0", "x")),
             Map.entry("--to-time", List.of("yesterday", "2026-12-18", "")),
+            Map.entry("--since", List.of("yesterday", "2026-12-18", "")),
+            Map.entry("--until", List.of("yesterday", "2026-12-18", "")),
             Map.entry("--shards", COUNTS),
             Map.entry("--preset", List.of("wan", "LAN", "")),
             Map.entry("--pack", COUNTS),
