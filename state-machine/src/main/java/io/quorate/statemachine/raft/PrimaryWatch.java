@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.Freshness;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
@@ -25,8 +26,8 @@ final class PrimaryWatch {
     private long lsn;
 
     private long saidMillis;
-    /** All that the primary had at this time is applied here; 0 before the first. */
-    private long freshMillis;
+
+    private final Freshness fresh = new Freshness();
 
     /** Of the last request, whatever became of it. */
     private long calledMillis;
@@ -78,6 +79,7 @@ final class PrimaryWatch {
         if (own && (token & MILLIS) > saidMillis) {
             saidMillis = token & MILLIS;
             lsn = current.value();
+            fresh.primaryHad(current, saidMillis);
         }
     }
 
@@ -90,14 +92,14 @@ final class PrimaryWatch {
 
     /** Looks how far this replica is now. */
     synchronized void applied(long applied) {
-        if (saidMillis > 0 && applied >= lsn) {
-            freshMillis = saidMillis;
-        }
+        fresh.standbyHas(new Lsn(applied));
     }
 
     /** At most this old is what is applied here; empty if nothing is known. */
     synchronized Optional<Duration> staleness() {
-        return freshMillis == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(nowMillis() - freshMillis + 1));
+        return fresh.time().stream()
+                .mapToObj(then -> Duration.ofMillis(nowMillis() - then + 1))
+                .findAny();
     }
 
     synchronized Optional<PrimaryNews> news() {

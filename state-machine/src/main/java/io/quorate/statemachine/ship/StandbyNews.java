@@ -3,6 +3,7 @@ package io.quorate.statemachine.ship;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.ship.Freshness;
 import io.quorate.wal.ship.ShipAnswer;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,10 +25,7 @@ final class StandbyNews {
     private long toldToken;
     private boolean asking;
     private long askedNanos = System.nanoTime() - EACH.toNanos();
-    /** When the primary was at {@link #current}, at the latest. */
-    private long currentNanos;
-    /** The standby had all that there was at this time. */
-    private Optional<Long> evenNanos = Optional.empty();
+    private final Freshness fresh = new Freshness();
 
     StandbyNews(HostedShard shard) {
         this.shard = shard;
@@ -43,9 +41,7 @@ final class StandbyNews {
 
     synchronized void answered(ShipAnswer answer) {
         newestToken = answer.token();
-        if (token != 0 && answer.applied().compareTo(current) >= 0) {
-            evenNanos = Optional.of(currentNanos);
-        }
+        fresh.standbyHas(answer.applied());
         if (!asking && System.nanoTime() - askedNanos >= EACH.toNanos()) {
             ask();
         }
@@ -62,7 +58,7 @@ final class StandbyNews {
                 if (failure == null && newestToken != 0) {
                     token = behind;
                     current = lsn;
-                    currentNanos = asked;
+                    fresh.primaryHad(lsn, asked);
                 }
             }
         });
@@ -83,6 +79,8 @@ final class StandbyNews {
     }
 
     synchronized Optional<Duration> lag() {
-        return evenNanos.map(then -> Duration.ofNanos(System.nanoTime() - then));
+        return fresh.time().stream()
+                .mapToObj(then -> Duration.ofNanos(System.nanoTime() - then))
+                .findAny();
     }
 }

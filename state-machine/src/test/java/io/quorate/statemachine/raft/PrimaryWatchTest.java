@@ -37,6 +37,15 @@ class PrimaryWatchTest {
     }
 
     @Test
+    void aStandbyThatNeverHasWhatThePrimarySaidLastIsAsFreshAsWhatItSaidBefore() {
+        for (int lsn = 1; lsn < 100; lsn++) {
+            watch.heard(answer(), new Lsn(lsn), EPOCH);
+            watch.applied(lsn - 1);
+        }
+        assertThat(watch.staleness()).contains(Duration.ofMillis(21));
+    }
+
+    @Test
     void nobodyIsWaitedForWhoWasNotHeardOfInThisEpoch() {
         hear(0, EPOCH);
         assertThat(watch.silence(EPOCH)).as("it has no answer of this leader").isEmpty();
