@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -151,9 +152,13 @@ final class StandbyCommand extends CommandGroup {
                                 + " away, each write waits until its deadline, and names it. Default: nobody waits.")
         private boolean awaited;
 
+        @Mixin
+        private BatchOptions batches;
+
         @Override
         public void run() {
-            ShipTarget target = new ShipTarget(nodes.addresses(), Optional.ofNullable(as), compression);
+            ShipTarget target =
+                    new ShipTarget(nodes.addresses(), Optional.ofNullable(as), compression, batches.batching());
             SlotCommand command =
                     new SlotCommand(Operation.CREATE, slot, Lsn.ZERO, maxBytes, target.toString(), awaited);
             JsonNode answer = cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), command));

@@ -10,7 +10,6 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
-import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
@@ -28,9 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 final class StandbyShipper implements Runnable, SlotSender {
     private static final Logger log = LoggerFactory.getLogger(StandbyShipper.class);
-    /** Of one request, so that it fits with the smallest limits that a standby may have. */
-    private static final SliceLimits REQUEST = new SliceLimits(1024, 256 << 10);
-
     private static final int STATE_BYTES = 256 << 10;
     private static final Duration IDLE = Duration.ofMillis(200);
     private static final Duration CONFIRM_EACH = Duration.ofSeconds(1);
@@ -189,13 +185,13 @@ final class StandbyShipper implements Runnable, SlotSender {
         int before = 0;
         while (!closed) {
             source.checkLeads();
-            Optional<LogSlice> slice = source.read(next, REQUEST, IDLE, window::takeAnswersUntil);
+            Optional<LogSlice> slice = source.read(next, target.batching().limits(), IDLE, window::takeAnswersUntil);
             if (slice.isEmpty()) {
                 next = copyState(window).next();
                 before = 0;
                 continue;
             }
-            List<LogEntry> entries = slice.get().entries();
+            List<LogEntry> entries = linger(slice.get().entries(), window);
             if (!entries.isEmpty() || news.hasSomething()) {
                 window.send(request(entries, before));
             }
@@ -209,6 +205,18 @@ final class StandbyShipper implements Runnable, SlotSender {
             }
             confirm();
         }
+    }
+
+    private List<LogEntry> linger(List<LogEntry> beginning, ShipWindow window) {
+        long deadline = System.nanoTime() + target.batching().linger().toNanos();
+        return target.batching().fill(beginning, (last, room) -> {
+            long left = deadline - System.nanoTime();
+            return left <= 0
+                    ? List.of()
+                    : source.read(last.lsn().next(), room, Duration.ofNanos(left), window::takeAnswersUntil)
+                            .map(LogSlice::entries)
+                            .orElse(List.of());
+        });
     }
 
     private ShipRequest request(List<LogEntry> entries, int before) {

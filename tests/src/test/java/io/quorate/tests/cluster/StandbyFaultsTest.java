@@ -198,6 +198,21 @@ class StandbyFaultsTest {
     }
 
     @Test
+    void batchesThatLingerLeaveWhetherTheyFillOrNot() {
+        change(new SlotCommand(
+                Operation.CREATE, SLOT, Lsn.ZERO, 0, second.peer("n1").address() + " batch=7,100,50", true));
+        shipping.add(new Shipping(first));
+        for (int i = 0; i < 150; i++) {
+            primary.append(record("x".repeat(i + 1)), WriteConcern.MAJORITY, PATIENCE);
+        }
+
+        Committed last = append("last", PATIENCE);
+
+        assertThat(last.missing()).isEmpty();
+        assertThat(standby.status().applied()).isGreaterThanOrEqualTo(last.lsn());
+    }
+
+    @Test
     void writesSayThatAStandbyLacksThemAlsoOnceItsSlotIsInvalidated() {
         attach(second, 100);
         primary.append(record("x".repeat(1000)), WriteConcern.MAJORITY, PATIENCE);
