@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "ship",
         description = {
-            "Measures how fast a standby receives and applies a log.",
+            "Measures how fast a standby receives and applies a log, and how fast that is restored from an archive.",
             "",
             "A shard on one node process, its standby on another: first with a log that is there already, then while the shard is written to as"
                     + " fast as it goes. Both nodes share this machine with whoever writes."
@@ -73,7 +73,9 @@ final class BenchShipCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ShipBenchmark benchmark = new ShipBenchmark(
-                entries, valueBytes, rounds, duration, compression, nodes.arguments(), output::progress);
+                new ShipBenchmark.Load(entries, valueBytes, rounds, duration, compression),
+                nodes.arguments(),
+                output::progress);
         ShipReport report = BenchNodes.measure(() -> benchmark.run(nodes.directory("ship"), nodes.keep()));
         output.print(report, report.text());
         return ExitCode.OK.status();

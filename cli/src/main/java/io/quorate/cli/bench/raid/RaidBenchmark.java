@@ -1,6 +1,7 @@
 package io.quorate.cli.bench.raid;
 
 import io.quorate.cli.bench.load.LogAppends;
+import io.quorate.cli.bench.measure.PlainFile;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.ClientConfig;
@@ -10,8 +11,6 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.io.BlockFile;
-import io.quorate.wal.io.Directory;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.NewObject;
@@ -157,7 +156,7 @@ public final class RaidBenchmark {
         read(store, "practice");
         for (int round = 1; round <= rounds; round++) {
             String name = "round-" + round;
-            disk.add(rate(storedBytes, () -> writePlainly(directory, storedBytes)));
+            disk.add(storedBytes / 1e6 / PlainFile.secondsToWrite(directory, storedBytes));
             write.add(rate(fileBytes, () -> write(store, name)));
             read.add(rate(fileBytes, () -> read(store, name)));
             progress.accept(String.format(
@@ -252,17 +251,5 @@ public final class RaidBenchmark {
                 // the reader compares the whole with its checksum
             }
         }
-    }
-
-    private static void writePlainly(Path path, long bytes) throws IOException {
-        Directory directory = Directory.onDisk(path);
-        byte[] piece = new byte[PIECE_BYTES];
-        try (BlockFile file = directory.create("plain")) {
-            for (long at = 0; at < bytes; at += piece.length) {
-                file.write(piece, 0, piece.length, at);
-            }
-            file.sync();
-        }
-        directory.delete("plain");
     }
 }

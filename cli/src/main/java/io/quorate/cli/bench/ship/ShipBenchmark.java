@@ -2,6 +2,9 @@ package io.quorate.cli.bench.ship;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.bench.load.LogAppends;
+import io.quorate.cli.bench.measure.PlainFile;
+import io.quorate.cli.bench.ship.ShipReport.Following;
+import io.quorate.cli.bench.ship.ShipReport.Round;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
@@ -10,9 +13,13 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.ship.ArchiveRestore;
+import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.slot.SlotCommand;
@@ -28,42 +35,32 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/** A shard on one node process, and a standby of it on another: first all entries at once, then while more are appended. */
+/** A shard on one node process; on another it is restored from an archive, and has a standby: of all entries at once, then while more come. */
 public final class ShipBenchmark {
     private static final ShardId PRIMARY = new ShardId("primary");
-    private static final ShardId STANDBY = new ShardId("copy");
-    private static final String SLOT = "copy";
+    private static final ShardId RESTORED = new ShardId("restored");
+    private static final String ARCHIVE = "archive";
     private static final int NODES = 2;
     private static final int OUTSTANDING = 4096;
     private static final Duration PATIENCE = Duration.ofSeconds(300);
-    private static final long POLL_MILLIS = 10;
+    private static final long POLL_MILLIS = 100;
 
-    private final long entries;
-    private final int valueBytes;
-    private final int rounds;
-    private final Duration load;
-    private final Compression compression;
+    private final Load load;
     private final List<String> jvmArgs;
     private final Consumer<String> progress;
 
     /**
+     * What is sent.
+     *
      * @param entries of each round
      * @param valueBytes of each entry
-     * @param load how long the primary is written to in the end
+     * @param duration how long the primary is written to in the end
      */
-    public ShipBenchmark(
-            long entries,
-            int valueBytes,
-            int rounds,
-            Duration load,
-            Compression compression,
-            List<String> jvmArgs,
-            Consumer<String> progress) {
-        this.entries = entries;
-        this.valueBytes = valueBytes;
-        this.rounds = rounds;
+    public record Load(long entries, int valueBytes, int rounds, Duration duration, Compression compression) {}
+
+    /** @param jvmArgs of each node */
+    public ShipBenchmark(Load load, List<String> jvmArgs, Consumer<String> progress) {
         this.load = load;
-        this.compression = compression;
         this.jvmArgs = List.copyOf(jvmArgs);
         this.progress = progress;
     }
@@ -82,60 +79,126 @@ public final class ShipBenchmark {
             nodes.launchAll(NODES);
             admin.init(NODES);
             admin.createShard(PRIMARY, LogApplication.NAME, List.of(new NodeId("n1")), 1);
-            admin.changeSlot(PRIMARY, SlotCommand.of(Operation.CREATE, "keep")); // so that the log reaches back
-            progress.accept("appending " + entries + " entries");
-            long sent = append(client.shard(PRIMARY), done -> done < entries);
-            List<Double> seconds = new ArrayList<>();
-            for (int round = 1; round <= rounds; round++) {
-                seconds.add(receive(nodes, admin));
-                progress.accept(String.format("round %d/%d: %,.0f/s", round, rounds, sent / seconds.get(round - 1)));
-                if (round < rounds) {
-                    admin.changeSlot(PRIMARY, SlotCommand.of(Operation.DROP, SLOT));
-                    admin.removeShard(STANDBY);
-                }
-            }
-            return underLoad(admin, client.shard(PRIMARY), sent, seconds);
+            attach(admin, nodes.address(2), directory.resolve(ARCHIVE));
+            progress.accept("appending " + load.entries() + " entries");
+            append(client.shard(PRIMARY), done -> done < load.entries());
+            List<Round> rounds = rounds(admin, nodes.address(2), directory);
+            return new ShipReport(load.entries(), load.valueBytes(), rounds, underLoad(admin, client.shard(PRIMARY)));
         }
     }
 
-    private double receive(NodeProcesses nodes, ClusterAdmin admin) throws InterruptedException {
-        admin.createStandby(STANDBY, LogApplication.NAME, List.of(new NodeId("n2")), 1);
-        long last = admin.leader(PRIMARY).path("appliedLsn").asLong();
-        ShipTarget target = new ShipTarget(List.of(nodes.address(2)), Optional.of(STANDBY), compression);
+    /** Name of a round's standby, and of its slot. */
+    private static String copy(int round) {
+        return "copy-" + round;
+    }
+
+    /** All receivers are there before the entries, and pause: who comes later may be sent the state instead of the log. */
+    private void attach(ClusterAdmin admin, String address, Path archive) throws InterruptedException {
+        for (int round = 1; round <= load.rounds(); round++) {
+            ShardId standby = new ShardId(copy(round));
+            createStandby(admin, standby);
+            attachPaused(
+                    admin,
+                    copy(round),
+                    new ShipTarget(List.of(address), Optional.of(standby), load.compression()).toString());
+        }
+        attachPaused(
+                admin,
+                ARCHIVE,
+                new ArchiveTarget(
+                                archive.toString(),
+                                load.compression(),
+                                Duration.ofSeconds(1),
+                                Duration.ofDays(1),
+                                Duration.ZERO)
+                        .toString());
+    }
+
+    private static void attachPaused(ClusterAdmin admin, String slot, String target) throws InterruptedException {
+        JsonNode created =
+                admin.changeSlot(PRIMARY, new SlotCommand(Operation.CREATE, slot, Lsn.ZERO, 0, target, false));
+        awaitApplied(admin, slot, created.path("lsn").asLong());
+        admin.changeSlot(PRIMARY, SlotCommand.of(Operation.PAUSE, slot));
+    }
+
+    /** The standby of the last one stays. */
+    private List<Round> rounds(ClusterAdmin admin, String address, Path directory)
+            throws IOException, InterruptedException {
+        progress.accept("archiving them");
+        resume(admin, ARCHIVE);
+        admin.changeSlot(PRIMARY, SlotCommand.of(Operation.DROP, ARCHIVE));
+        Archive archive = Archive.find(new DirectoryArchiveStore(directory.resolve(ARCHIVE)))
+                .orElseThrow();
+        List<Round> rounds = new ArrayList<>();
+        for (int round = 1; round <= load.rounds(); round++) {
+            if (round > 1) {
+                admin.changeSlot(PRIMARY, SlotCommand.of(Operation.DROP, copy(round - 1)));
+                admin.removeShard(new ShardId(copy(round - 1)));
+            }
+            progress.accept("round " + round + "/" + load.rounds());
+            double restore = restore(admin, address, archive);
+            double ship = resume(admin, copy(round));
+            rounds.add(
+                    new Round(ship, restore, PlainFile.secondsToWrite(directory, load.entries() * load.valueBytes())));
+        }
+        return rounds;
+    }
+
+    private static double restore(ClusterAdmin admin, String address, Archive archive) throws IOException {
+        createStandby(admin, RESTORED);
         long begin = System.nanoTime();
-        admin.changeSlot(PRIMARY, new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target.toString(), false));
-        awaitApplied(admin, last);
+        new ArchiveRestore(archive, Optional.empty(), (applied, bytes) -> {})
+                .send(RESTORED, List.of(address), ArchiveRestore.Until.END);
+        double seconds = (System.nanoTime() - begin) / 1e9;
+        admin.removeShard(RESTORED);
+        return seconds;
+    }
+
+    private static void createStandby(ClusterAdmin admin, ShardId name) {
+        admin.createStandby(name, LogApplication.NAME, List.of(new NodeId("n2")), 1);
+    }
+
+    /** Seconds until the target of a paused slot has all that there is. */
+    private static double resume(ClusterAdmin admin, String slot) throws InterruptedException {
+        long last = last(admin);
+        long begin = System.nanoTime();
+        admin.changeSlot(PRIMARY, SlotCommand.of(Operation.RESUME, slot));
+        awaitApplied(admin, slot, last);
         return (System.nanoTime() - begin) / 1e9;
     }
 
-    private static JsonNode standby(ClusterAdmin admin) {
+    private static long last(ClusterAdmin admin) {
+        return admin.leader(PRIMARY).path("appliedLsn").asLong();
+    }
+
+    private static JsonNode standby(ClusterAdmin admin, String name) {
         for (JsonNode slot : admin.slots(PRIMARY).path("slots")) {
-            if (slot.path("name").asText().equals(SLOT)) {
+            if (slot.path("name").asText().equals(name)) {
                 return slot.path("standby");
             }
         }
-        throw new IllegalStateException("slot " + SLOT + " is gone");
+        throw new IllegalStateException("slot " + name + " is gone");
     }
 
-    private static void awaitApplied(ClusterAdmin admin, long lsn) throws InterruptedException {
+    private static void awaitApplied(ClusterAdmin admin, String slot, long lsn) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (standby(admin).path("applied").asLong() < lsn) {
+        while (standby(admin, slot).path("applied").asLong() < lsn) {
             if (System.nanoTime() - deadline > 0) {
-                throw new ProcessFailedException("the standby does not get on: " + standby(admin));
+                throw new ProcessFailedException("the standby does not get on: " + standby(admin, slot));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 
-    private ShipReport underLoad(ClusterAdmin admin, ShardClient shard, long sent, List<Double> seconds)
-            throws InterruptedException {
-        progress.accept("appending for " + load.toSeconds() + " s while the standby follows");
+    private Following underLoad(ClusterAdmin admin, ShardClient shard) throws InterruptedException {
+        progress.accept("appending for " + load.duration().toSeconds() + " s while the standby follows");
+        String slot = copy(load.rounds());
         List<Double> lags = Collections.synchronizedList(new ArrayList<>());
         Thread watch = new Thread(() -> {
             try {
                 while (true) {
-                    lags.add(standby(admin).path("lagMillis").asDouble());
-                    TimeUnit.MILLISECONDS.sleep(100);
+                    lags.add(standby(admin, slot).path("lagMillis").asDouble());
+                    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 }
             } catch (InterruptedException over) {
                 Thread.currentThread().interrupt();
@@ -145,18 +208,19 @@ public final class ShipBenchmark {
         long appended;
         watch.start();
         try {
-            appended = append(shard, done -> System.nanoTime() - begin < load.toNanos());
+            appended = append(
+                    shard, done -> System.nanoTime() - begin < load.duration().toNanos());
         } finally {
             watch.interrupt();
             watch.join();
         }
         long end = System.nanoTime();
-        awaitApplied(admin, admin.leader(PRIMARY).path("appliedLsn").asLong());
+        awaitApplied(admin, slot, last(admin));
         double catchUp = (System.nanoTime() - end) / 1e6;
-        return new ShipReport(sent, valueBytes, seconds, appended / ((end - begin) / 1e9), lags, catchUp);
+        return new Following(appended / ((end - begin) / 1e9), lags, catchUp);
     }
 
     private long append(ShardClient shard, LongPredicate more) throws InterruptedException {
-        return new LogAppends(shard, valueBytes, OUTSTANDING).run(more);
+        return new LogAppends(shard, load.valueBytes(), OUTSTANDING).run(more);
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.cli.bench.measure.Median;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -11,46 +12,63 @@ import java.util.stream.Collectors;
  *
  * @param entries that the standby received in each round
  * @param valueBytes of each
- * @param seconds from attaching the standby until it had them, of each round
- * @param appendsPerSecond of the primary while a standby followed
- * @param lagMillis how long ago the standby had everything, as looked at while the primary was written to
- * @param catchUpMillis from the last acknowledgement until the standby had everything
  */
-public record ShipReport(
-        long entries,
-        int valueBytes,
-        List<Double> seconds,
-        double appendsPerSecond,
-        List<Double> lagMillis,
-        double catchUpMillis) {
-    public ShipReport {
-        seconds = List.copyOf(seconds);
-        lagMillis = List.copyOf(lagMillis);
+public record ShipReport(long entries, int valueBytes, List<Round> rounds, Following following) {
+    /**
+     * @param shipSeconds from resuming the slot of a standby until it had applied them
+     * @param restoreSeconds from reading an archive until an empty shard had applied them
+     * @param diskSeconds for one file of as many bytes, synced at its end
+     */
+    public record Round(double shipSeconds, double restoreSeconds, double diskSeconds) {}
+
+    /**
+     * @param appendsPerSecond of the primary while a standby followed
+     * @param lagMillis how long ago the standby had everything, as looked at meanwhile
+     * @param catchUpMillis from the last acknowledgement until the standby had everything
+     */
+    public record Following(double appendsPerSecond, List<Double> lagMillis, double catchUpMillis) {
+        public Following {
+            lagMillis = List.copyOf(lagMillis);
+        }
     }
 
-    /** Of the median round. */
+    public ShipReport {
+        rounds = List.copyOf(rounds);
+    }
+
+    /** That a standby received, in the median round. */
     @JsonProperty
     public double entriesPerSecond() {
-        return entries / Median.of(seconds);
+        return entries / median(Round::shipSeconds);
+    }
+
+    private double median(Function<Round, Double> seconds) {
+        return Median.of(rounds.stream().map(seconds).toList());
+    }
+
+    private String speed(Function<Round, Double> seconds) {
+        double megabytes = entries * valueBytes / 1e6;
+        String each = rounds.stream()
+                .map(round -> String.format(Locale.ROOT, "%,.0f", megabytes / seconds.apply(round)))
+                .collect(Collectors.joining(" "));
+        return String.format(Locale.ROOT, "%,.1f MB/s (rounds: %s)", megabytes / median(seconds), each);
     }
 
     /** For people. */
     public String text() {
-        String rounds = seconds.stream()
-                .map(time -> String.format(Locale.ROOT, "%,.0f", entries / time))
-                .collect(Collectors.joining(" "));
         return String.format(
                 Locale.ROOT,
-                "%,d entries of %,d bytes: %,.0f/s, %,.1f MB/s (rounds: %s)%n"
+                "%,d entries of %,d bytes%nshipped: %,.0f/s, %s%nrestored: %s%none plain file: %s%n"
                         + "while written to: %,.0f appends/s, standby behind by p50 %.0f ms, max %.0f ms; had everything %.0f ms after the end",
                 entries,
                 valueBytes,
                 entriesPerSecond(),
-                entriesPerSecond() * valueBytes / 1e6,
-                rounds,
-                appendsPerSecond,
-                Median.of(lagMillis),
-                lagMillis.stream().mapToDouble(lag -> lag).max().orElse(0),
-                catchUpMillis);
+                speed(Round::shipSeconds),
+                speed(Round::restoreSeconds),
+                speed(Round::diskSeconds),
+                following.appendsPerSecond(),
+                Median.of(following.lagMillis()),
+                following.lagMillis().stream().mapToDouble(lag -> lag).max().orElse(0),
+                following.catchUpMillis());
     }
 }
