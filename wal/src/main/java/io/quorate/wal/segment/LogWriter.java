@@ -2,6 +2,8 @@ package io.quorate.wal.segment;
 
 import io.quorate.wal.io.Directory;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -10,7 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongFunction;
 
 /**
  * Puts the entries of many threads into the open segment. Whoever needs the disk and finds it free takes the turn, and writes and syncs
@@ -92,17 +93,16 @@ final class LogWriter {
         return durable;
     }
 
-    /**
-     * Appends one entry.
-     *
-     * @param make makes the entry for the LSN that it gets
-     */
-    long append(LongFunction<LogEntry> make, Durability durability) throws IOException {
+    /** Appends a record as the next entry. */
+    Lsn append(LogRecord record, long epoch, long timestampMillis, Durability durability) throws IOException {
         lock.lock();
         try {
-            long lsn = put(make);
-            settle(lsn, durability);
-            return lsn;
+            LogEntry entry;
+            do {
+                entry = new LogEntry(new Lsn(contents.lastLsn() + 1), epoch, timestampMillis, record);
+            } while (!tryPut(entry));
+            settle(entry.lsn().value(), durability);
+            return entry.lsn();
         } finally {
             lock.unlock();
         }
@@ -114,7 +114,10 @@ final class LogWriter {
         try {
             long last = 0;
             for (LogEntry entry : entries) {
-                last = put(lsn -> checkNext(entry, lsn));
+                do {
+                    checkNext(entry, contents.lastLsn() + 1);
+                } while (!tryPut(entry));
+                last = entry.lsn().value();
             }
             if (last > 0) {
                 settle(last, durability);
@@ -124,45 +127,42 @@ final class LogWriter {
         }
     }
 
-    private static LogEntry checkNext(LogEntry entry, long next) {
+    private static void checkNext(LogEntry entry, long next) {
         if (entry.lsn().value() != next) {
             throw new IllegalArgumentException("entry " + entry.lsn() + " where entry " + next + " comes next");
         }
-        return entry;
     }
 
-    private long put(LongFunction<LogEntry> make) throws IOException {
-        while (true) {
-            throwIfFailed();
-            if (barred) {
-                turnOver.awaitUninterruptibly();
-                continue;
-            }
-            LogEntry entry = make.apply(contents.lastLsn() + 1);
-            contents.check(entry);
-            int length = EntryFrame.lengthOf(entry.record());
-            long time = entry.timestampMillis();
-            boolean full = pendingBytes > 0 && pendingBytes + (long) length > MOST_PENDING_BYTES;
-            if (!full && !contents.endsBefore(length, time, limits)) {
-                if (pendingBytes + length > pending.length) { // first: it may fail for want of memory
-                    pending = Arrays.copyOf(pending, Math.max(2 * pending.length, pendingBytes + length));
-                }
-                EntryFrame.encode(entry, pending, pendingBytes);
-                contents.add(entry);
-                pendingBytes += length;
-                return entry.lsn().value();
-            }
-            // Others may append while this waits or writes: it looks again.
-            if (full) {
-                takeTurn(() -> writePending(false));
-            } else {
-                alone(() -> {
-                    if (contents.endsBefore(length, time, limits)) {
-                        startSegment();
-                    }
-                });
-            }
+    /** False if it had to wait or to make room instead: others may have appended meanwhile. */
+    private boolean tryPut(LogEntry entry) throws IOException {
+        throwIfFailed();
+        if (barred) {
+            turnOver.awaitUninterruptibly();
+            return false;
         }
+        contents.check(entry);
+        int length = EntryFrame.lengthOf(entry.record());
+        long time = entry.timestampMillis();
+        boolean full = pendingBytes > 0 && pendingBytes + (long) length > MOST_PENDING_BYTES;
+        if (!full && !contents.endsBefore(length, time, limits)) {
+            if (pendingBytes + length > pending.length) { // first: it may fail for want of memory
+                pending = Arrays.copyOf(pending, Math.max(2 * pending.length, pendingBytes + length));
+            }
+            EntryFrame.encode(entry, pending, pendingBytes);
+            contents.add(entry);
+            pendingBytes += length;
+            return true;
+        }
+        if (full) {
+            takeTurn(() -> writePending(false));
+        } else {
+            alone(() -> {
+                if (contents.endsBefore(length, time, limits)) {
+                    startSegment();
+                }
+            });
+        }
+        return false;
     }
 
     /** Waits for what an append asked for; fails if the entry is taken back meanwhile. */

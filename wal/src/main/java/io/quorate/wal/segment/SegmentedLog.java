@@ -107,7 +107,7 @@ public final class SegmentedLog implements Closeable {
      * @throws IOException if the disk failed; whether the entry is there is unknown
      */
     public Lsn append(LogRecord record, long epoch, long timestampMillis, Durability durability) throws IOException {
-        return new Lsn(writer.append(lsn -> new LogEntry(new Lsn(lsn), epoch, timestampMillis, record), durability));
+        return writer.append(record, epoch, timestampMillis, durability);
     }
 
     /**

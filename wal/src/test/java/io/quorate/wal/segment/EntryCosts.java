@@ -76,6 +76,12 @@ public class EntryCosts {
         return log.append(record, 1, 0, Durability.NONE);
     }
 
+    /** The entry alone, which a shard has made before it appends it: all that {@link #append} is to allocate. */
+    @Benchmark
+    public LogEntry makeEntry() {
+        return new LogEntry(new Lsn(1), 1, 0, record);
+    }
+
     @Benchmark
     @OperationsPerInvocation(SHIPPED)
     public Bytes encodeShipped() {
