@@ -127,6 +127,10 @@ final class LogTailer {
         if (from.compareTo(first) < 0) {
             return readKept(from, first, wanted, limits);
         }
+        List<LogEntry> inFiles = readBehind(from, applied, limits);
+        if (!inFiles.isEmpty()) {
+            return Optional.of(slice(inFiles, wanted));
+        }
         Optional<Position> before = index.before(from);
         if (before.isEmpty() || from.value() > applied) {
             return Optional.of(new LogSlice(List.of(), from));
@@ -142,6 +146,20 @@ final class LogTailer {
             }
         }
         return Optional.of(new LogSlice(reading.entries, new Lsn(reading.next)));
+    }
+
+    /**
+     * From what is kept for slots, if that has it: the Raft log loads a whole segment for one entry, and a whole batch is copied and checked for
+     * a part of it, so that who is behind would fall further behind.
+     */
+    private List<LogEntry> readBehind(Lsn from, long applied, SliceLimits limits) {
+        long most =
+                Math.min(limits.maxEntries(), applied - from.value() + 1); // the files may be ahead of what readers see
+        try {
+            return most <= 1 ? List.of() : kept.segments().read(from, new SliceLimits((int) most, limits.maxBytes()));
+        } catch (IOException toldOnceTheRaftLogLacksIt) {
+            return List.of();
+        }
     }
 
     private Optional<LogSlice> readKept(Lsn from, Lsn first, Predicate<LogEntry> wanted, SliceLimits limits) {
