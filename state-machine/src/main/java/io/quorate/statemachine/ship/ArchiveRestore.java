@@ -14,7 +14,6 @@ import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
-import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +48,10 @@ public final class ArchiveRestore {
     public record Until(Lsn lsn, long millis) {
         /** At the end of the archive. */
         public static final Until END = new Until(new Lsn(Long.MAX_VALUE), Long.MAX_VALUE);
+
+        boolean admits(ArchivePiece piece) {
+            return piece.last().compareTo(lsn) <= 0 && piece.toMillis() <= millis;
+        }
 
         boolean admits(LogEntry entry) {
             return entry.lsn().compareTo(lsn) <= 0 && entry.timestampMillis() <= millis;
@@ -153,7 +156,12 @@ public final class ArchiveRestore {
                 throw new IOException("shard " + standby + " ends with entry " + applied + ": " + e.getMessage(), e);
             }
             for (ArchivePiece piece : path) {
-                archive.read(piece, this::one);
+                if (isWantedWhole(piece)) { // the standby looks at each entry anyway
+                    archive.read(piece, record -> window.send(request(record)));
+                    reached = piece.last().value();
+                } else {
+                    archive.read(piece, this::one);
+                }
                 if (piece.kind() == Kind.STATE) {
                     window.drain(); // entries are refused in one batch with parts of a state
                 }
@@ -162,14 +170,16 @@ public final class ArchiveRestore {
             return new Lsn(applied);
         }
 
+        private boolean isWantedWhole(ArchivePiece piece) {
+            return piece.kind() == Kind.STATE || piece.first().value() > reached && until.admits(piece);
+        }
+
         /** An earlier attempt may have gone further. */
         private void checkLast(Lsn there) throws IOException {
             boolean[] admitted = {false};
             for (ArchivePiece piece : archive.manifest().pieces()) {
                 if (piece.kind() == Kind.STATE) {
-                    admitted[0] |= piece.last().equals(there)
-                            && there.compareTo(until.lsn()) <= 0
-                            && piece.toMillis() <= until.millis();
+                    admitted[0] |= piece.last().equals(there) && until.admits(piece);
                 } else if (piece.first().compareTo(there) <= 0 && piece.last().compareTo(there) >= 0) {
                     archive.read(piece, record -> ShippedEntries.decode(record.payload()).entries().stream()
                             .filter(entry -> entry.lsn().equals(there))
@@ -186,11 +196,6 @@ public final class ArchiveRestore {
             if (over) {
                 return;
             }
-            if (record.kind() == EntryKind.STATE) {
-                reached = ShippedState.decode(record.payload()).copy().lsn().value();
-                window.send(request(record));
-                return;
-            }
             ShippedEntries shipped = ShippedEntries.decode(record.payload());
             LogEntry last = shipped.entries().get(shipped.entries().size() - 1);
             if (last.lsn().value() <= reached) {
@@ -205,7 +210,6 @@ public final class ArchiveRestore {
             List<LogEntry> rest =
                     shipped.entries().stream().takeWhile(until::admits).toList();
             if (!rest.isEmpty()) {
-
                 ShippedEntries shorter =
                         new ShippedEntries(shipped.history(), shipped.before(), rest, shipped.skipped());
                 window.send(request(LogRecord.sessionless(EntryKind.SHIPPED, shorter.encode(Compression.NONE))));

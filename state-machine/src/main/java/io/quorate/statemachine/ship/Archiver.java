@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Archiver implements Runnable, SlotSender {
     private static final Logger log = LoggerFactory.getLogger(Archiver.class);
-    private static final SliceLimits RECORD = new SliceLimits(1024, 256 << 10);
+    private static final SliceLimits RECORD = Batching.DEFAULT.limits();
     private static final int OBJECT_BYTES = 16 << 20;
     private static final Duration IDLE = Duration.ofMillis(500);
 
@@ -137,6 +137,7 @@ final class Archiver implements Runnable, SlotSender {
             }
             if (gathered.isEmpty()) { // a hole, behind which a state is
                 next = archive.manifest().end().next();
+                reached(archive.manifest().end(), archive.manifest().end().value());
             }
             if (!tidy(archive)) {
                 return;
@@ -233,13 +234,17 @@ final class Archiver implements Runnable, SlotSender {
                 last.timestampMillis(),
                 history().upTo(last.lsn())));
         if (written) {
-            failures = 0;
-            problem = Optional.empty();
-            archived = last.lsn().value();
             evenNanos = gathered.askedNanos;
-            source.confirm(gathered.worthConfirming);
+            reached(last.lsn(), gathered.worthConfirming);
         }
         return written;
+    }
+
+    private void reached(Lsn last, long worthConfirming) {
+        failures = 0;
+        problem = Optional.empty();
+        archived = last.value();
+        source.confirm(worthConfirming);
     }
 
     private static long timeOfEnd(ArchiveManifest manifest) {
