@@ -131,16 +131,13 @@ class BoundedStalenessTest {
         assertThat(read(lsn, HOUR, PATIENCE).join()).isEqualTo("value");
 
         gate.close(true);
-        int asked = gate.calls();
+        int asked = gate.refusedReads();
         for (int i = 0; i < 100; i++) {
             assertThat(read(lsn, HOUR, PATIENCE).join()).isEqualTo("value");
         }
-        assertThat(gate.calls())
-                .as("heartbeats and greetings, but no question for each read")
-                .isLessThan(asked + 50);
-        asked = gate.calls();
+        assertThat(gate.refusedReads()).isEqualTo(asked);
         assertThat(refusal(read(lsn, NANOSECOND, PATIENCE))).isEqualTo(RejectReason.UNAVAILABLE);
-        assertThat(gate.calls()).isGreaterThan(asked);
+        assertThat(gate.refusedReads()).isGreaterThan(asked);
     }
 
     @Test

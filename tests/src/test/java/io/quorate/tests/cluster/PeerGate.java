@@ -8,13 +8,15 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/** Stands before a node's services: counts the calls of other replicas, refuses them while it is closed, swallows them while silent. */
+/** Stands before a node's services: refuses the calls of other replicas while it is closed, swallows them while silent. */
 final class PeerGate implements ServerInterceptor {
     private static final String SERVICE = "quorate.Peer";
+    /** The second byte of a call that asks for a read index. */
+    private static final byte READ_INDEX = 1;
 
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean silent = new AtomicBoolean();
-    private final AtomicInteger calls = new AtomicInteger();
+    private final AtomicInteger refusedReads = new AtomicInteger();
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -22,11 +24,20 @@ final class PeerGate implements ServerInterceptor {
         if (!call.getMethodDescriptor().getServiceName().equals(SERVICE)) {
             return next.startCall(call, headers);
         }
-        calls.incrementAndGet();
         if (closed.get()) {
-            call.close(Status.UNAVAILABLE.withDescription("partition"), new Metadata());
+            call.request(1);
+            return new ServerCall.Listener<>() {
+                @Override
+                public void onMessage(Q message) {
+                    if (call.getMethodDescriptor().getBareMethodName().equals("Call")
+                            && ((byte[]) message)[1] == READ_INDEX) {
+                        refusedReads.incrementAndGet();
+                    }
+                    call.close(Status.UNAVAILABLE.withDescription("partition"), new Metadata());
+                }
+            };
         }
-        return closed.get() || silent.get() ? new ServerCall.Listener<>() {} : next.startCall(call, headers);
+        return silent.get() ? new ServerCall.Listener<>() {} : next.startCall(call, headers);
     }
 
     /** Refuses calls from now on, or no longer. */
@@ -39,8 +50,8 @@ final class PeerGate implements ServerInterceptor {
         silent.set(now);
     }
 
-    /** Calls of other replicas so far. */
-    int calls() {
-        return calls.get();
+    /** Questions for a read index that it has refused so far. */
+    int refusedReads() {
+        return refusedReads.get();
     }
 }
