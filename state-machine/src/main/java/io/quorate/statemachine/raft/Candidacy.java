@@ -70,7 +70,10 @@ final class Candidacy {
                     return null;
                 })
                 .thenCompose(paused -> handOn.get())
-                .handle((handedOn, logClosed) -> {
+                .handle((handedOn, failure) -> {
+                    if (failure != null) {
+                        log.warn("[{}] steps down without having handed its log on: {}", shard, failure.toString());
+                    }
                     elections.stepDown();
                     return null;
                 });

@@ -8,7 +8,6 @@ import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
 import io.quorate.statemachine.raft.sync.MustReopenException;
-import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.raft.sync.SyncFailedException;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.topology.Peer;
@@ -32,45 +31,22 @@ import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.StripeCommand;
 import io.quorate.wal.stripe.StripedObjects.Listing;
-import io.quorate.wal.stripe.chunk.ChunkNodes;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 
 /** One shard's replica in Raft mode: the write path, the reads and the operator's calls, over one Ratis group. */
 final class RatisShard implements HostedShard, GroupEvents {
-    /**
-     * What a shard shares with the others of its node.
-     *
-     * @param reopen has a group opened anew, in the background and until that works
-     */
-    record Shared(
-            Supplier<RaftServer> server,
-            RaftSync sync,
-            PeerCalls peers,
-            NodeExecutors executors,
-            LocalCalls calls,
-            DiskGuard disk,
-            NodeWatch nodes,
-            ChunkNodes chunks,
-            InstantSource wallClock,
-            RatisSettings settings,
-            Consumer<UUID> reopen) {}
-
     private final ShardContext context;
     private final ShardDescriptor descriptor;
-    private final Shared shared;
+    private final NodeContext shared;
     private final RatisStateMachineAdapter machine;
     private final AppliedState state;
     private final ReplicaHealth health;
@@ -90,7 +66,7 @@ final class RatisShard implements HostedShard, GroupEvents {
     private final LogShipping shipping;
     private final StandstillWatch standstill;
 
-    RatisShard(RatisStateMachineAdapter machine, ReplicaHealth health, CommittedLog committed, Shared shared) {
+    RatisShard(RatisStateMachineAdapter machine, ReplicaHealth health, CommittedLog committed, NodeContext shared) {
         this.descriptor = machine.descriptor();
         this.shared = shared;
         this.machine = machine;

@@ -207,7 +207,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 machine,
                 health,
                 committed,
-                new RatisShard.Shared(
+                new NodeContext(
                         this::server,
                         sync,
                         peers,

@@ -27,7 +27,7 @@ import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 final class ShardAppends {
     private final ShardContext shard;
     private final RaftView view;
-    private final RatisShard.Shared node;
+    private final NodeContext node;
     private final ConcernWaiter concerns;
     private final RaftBatcher batcher;
     private volatile boolean becomesStandby;

@@ -62,7 +62,7 @@ final class ShardCheckpoints {
     }
 
     private CompletableFuture<Void> letLogGo(Duration timeout) {
-        RatisShard.Shared node = shard.node();
+        NodeContext node = shard.node();
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
                 node.calls().clientId(),
                 node.server().get().getId(),

@@ -18,7 +18,7 @@ record ShardContext(
         ReplicaHealth health,
         ShardMetrics metrics,
         Senders senders,
-        RatisShard.Shared node) {
+        NodeContext node) {
 
     RaftGroupId group() {
         return RaftGroupId.valueOf(descriptor.groupId());
