@@ -2,10 +2,8 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
-import io.quorate.wal.segment.LogIdentity;
 import io.quorate.wal.slot.SlotNeed;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -75,13 +73,12 @@ final class CommittedLog implements SlotJournal, SerialWork.Source {
     private Optional<String> failure = Optional.empty();
 
     /**
-     * @param path of its directory, which is made when it is needed
      * @param executor for writing
      * @param replay has the shard opened anew, so that it applies again what follows its last checkpoint
      */
-    CommittedLog(Path path, LogIdentity identity, MissingEntries members, Executor executor, Runnable replay) {
-        this.segments = new SlotSegments(path, identity, executor);
-        this.name = identity.shard().value();
+    CommittedLog(SlotSegments segments, MissingEntries members, Executor executor, Runnable replay) {
+        this.segments = segments;
+        this.name = segments.shard().value();
         this.members = members;
         this.work = new SerialWork(executor, this);
         this.replay = replay;

@@ -188,9 +188,9 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         file.memory().ifPresent(memory -> sync.remember(RaftGroupId.valueOf(descriptor.groupId()), memory));
         ReplicaHealth health = new ReplicaHealth();
         EntryMarks marks = lives.marks(descriptor.groupId());
+        LogIdentity identity = new LogIdentity(descriptor.cluster(), descriptor.shard(), descriptor.generation());
         CommittedLog committed = new CommittedLog(
-                directory.committed(descriptor.groupId()),
-                new LogIdentity(descriptor.cluster(), descriptor.shard(), descriptor.generation()),
+                SlotSegments.onDisk(directory.committed(descriptor.groupId()), identity, executors.journals()),
                 new OtherMembers(peers, lives, config.self(), descriptor.groupId()),
                 executors.journals(),
                 () -> lives.wantReopened(descriptor.groupId()));

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.topology.ShardId;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.Directory;
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;
@@ -15,15 +15,12 @@ import io.quorate.wal.segment.SealedSegment;
 import io.quorate.wal.segment.SegmentedLog;
 import io.quorate.wal.slot.SlotNeed;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,38 +31,50 @@ import org.slf4j.LoggerFactory;
 final class SlotSegments {
     private static final Logger log = LoggerFactory.getLogger(SlotSegments.class);
     private static final LogLimits LIMITS = new LogLimits(64 << 20, Duration.ofHours(1), Duration.ofSeconds(1));
+    /** The name of a span while it is deleted. */
+    private static final String GONE = "gone";
 
     private record Span(Lsn since, SegmentedLog entries) {}
 
-    private final Path path;
+    private final SpanDirectories directories;
+    private final LogLimits limits;
     private final LogIdentity identity;
     private final Executor executor;
     private volatile Optional<Span> open = Optional.empty();
 
-    /**
-     * @param path is made when it is needed
-     * @param executor for syncs
-     */
-    SlotSegments(Path path, LogIdentity identity, Executor executor) {
-        this.executor = executor;
-        this.path = path;
+    /** @param executor for syncs */
+    SlotSegments(SpanDirectories directories, LogLimits limits, LogIdentity identity, Executor executor) {
+        this.directories = directories;
+        this.limits = limits;
         this.identity = identity;
+        this.executor = executor;
     }
 
-    private Path directory(Lsn since) {
-        return path.resolve(since.toString());
+    /** @param path is made when it is needed */
+    static SlotSegments onDisk(Path path, LogIdentity identity, Executor executor) {
+        return new SlotSegments(new SpanDirectories.OnDisk(path), LIMITS, identity, executor);
+    }
+
+    ShardId shard() {
+        return identity.shard();
+    }
+
+    private static String nameOf(Lsn since) {
+        return since.toString();
     }
 
     private SegmentedLog open(SlotNeed need, Lsn first) throws IOException {
-        return SegmentedLog.open(Directory.onDisk(directory(need.since())), identity, LIMITS, first, executor);
+        directories.sync(); // also where it was found: a killed process may have left a name that is not durable
+        return SegmentedLog.open(directories.open(nameOf(need.since())), identity, limits, first, executor);
     }
 
     /** Whatever is damaged is taken out, and kept beside the rest: what is missing then comes from others. */
     private SegmentedLog openRepaired(SlotNeed need) throws IOException {
+        Lsn first = need.since().next(); // where a crash left the directory without a segment
         try {
-            return open(need, new Lsn(1));
+            return open(need, first);
         } catch (IOException e) {
-            Directory files = Directory.onDisk(directory(need.since()));
+            Directory files = directories.open(nameOf(need.since()));
             Optional<LogRepair> repair = LogRepair.plan(files);
             if (repair.isEmpty()) {
                 throw e;
@@ -78,13 +87,13 @@ final class SlotSegments {
                 repair.get().apply();
                 repair = LogRepair.plan(files);
             }
-            return open(need, new Lsn(1));
+            return open(need, first);
         }
     }
 
     /** Whether a span was begun here. */
     boolean exists(SlotNeed need) {
-        return Files.isDirectory(directory(need.since()));
+        return directories.exists(nameOf(need.since()));
     }
 
     boolean isOpen(SlotNeed need) {
@@ -112,32 +121,41 @@ final class SlotSegments {
     /** Begins a span of which nothing is here, with an entry. */
     void begin(SlotNeed need, Lsn first) throws IOException {
         close();
-        DurableFiles.createDirectories(directory(need.since()));
+        directories.create(nameOf(need.since()));
         open = Optional.of(new Span(need.since(), open(need, first)));
     }
 
     /** Deletes a span. */
     void delete(SlotNeed need) throws IOException {
         close();
-        DurableFiles.deleteTree(directory(need.since()));
+        delete(nameOf(need.since()));
+    }
+
+    /** Its name goes first: some of its segments, left by a crash, would pass for all of it when its entries are applied again. */
+    private void delete(String name) throws IOException {
+        finishDeletion();
+        if (directories.exists(name)) {
+            directories.rename(name, GONE);
+            finishDeletion();
+        }
+    }
+
+    private void finishDeletion() throws IOException {
+        if (directories.exists(GONE)) {
+            directories.sync();
+            directories.delete(GONE);
+        }
     }
 
     /** Deletes all spans but some. */
     void keepOnly(Set<Lsn> spans) throws IOException {
-        if (!Files.isDirectory(path)) {
-            return;
-        }
-        List<Path> others = new ArrayList<>();
-        try (Stream<Path> found = Files.list(path)) {
-            found.filter(directory ->
-                            spans.stream().noneMatch(since -> directory(since).equals(directory)))
-                    .forEach(others::add);
-        }
         if (open.filter(span -> !spans.contains(span.since())).isPresent()) {
             close();
         }
-        for (Path directory : others) {
-            DurableFiles.deleteTree(directory);
+        for (String name : directories.names()) {
+            if (spans.stream().map(SlotSegments::nameOf).noneMatch(name::equals)) {
+                delete(name);
+            }
         }
     }
 

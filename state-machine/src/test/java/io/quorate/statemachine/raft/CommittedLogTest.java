@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CommittedLogTest {
-    private static final LogIdentity IDENTITY =
+    static final LogIdentity IDENTITY =
             new LogIdentity(new ClusterId(new UUID(1, 2)), new ShardId("s1"), Generation.FIRST);
     private static final Optional<SlotNeed> NOTHING = Optional.empty();
 
@@ -53,7 +53,10 @@ class CommittedLogTest {
     /** As a process that was killed and starts again: the last one is not closed. */
     private void begin(long checkpoint, Optional<SlotNeed> need) {
         log = new CommittedLog(
-                directory.resolve("committed"), IDENTITY, this::readFromOther, executor, replays::incrementAndGet);
+                SlotSegments.onDisk(directory.resolve("committed"), IDENTITY, executor),
+                this::readFromOther,
+                executor,
+                replays::incrementAndGet);
         log.opened(new Lsn(checkpoint), need);
     }
 

@@ -10,8 +10,10 @@ import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * A disk that loses power at a given step. Of what was not synced it keeps what it likes: of each sector any of the states that it went
@@ -23,6 +25,9 @@ public final class SimulatedDisk implements Directory {
     private final Map<String, Content> durableNames;
     private final Map<String, Content> names;
     private final List<NameChange> nameChanges = new ArrayList<>();
+    /** The topmost directory, which counts the steps of all. */
+    private SimulatedDisk root = this;
+
     private int stepsLeft = Integer.MAX_VALUE;
     private int steps;
     private int syncs;
@@ -37,6 +42,12 @@ public final class SimulatedDisk implements Directory {
     private SimulatedDisk(Map<String, Content> names) {
         this.durableNames = names;
         this.names = new TreeMap<>(names);
+    }
+
+    /** The seeds of a test: so many, or as many as {@code -Dquorate.seeds} says, or the one of {@code -Dquorate.seed}. */
+    public static IntStream seeds(int count) {
+        Integer only = Integer.getInteger("quorate.seed");
+        return only == null ? IntStream.range(0, Integer.getInteger("quorate.seeds", count)) : IntStream.of(only);
     }
 
     /** Is thrown by the step at which power is lost, and by every later one. */
@@ -56,6 +67,8 @@ public final class SimulatedDisk implements Directory {
         private byte[] durable = new byte[0];
         private byte[] now = new byte[0];
         private final List<Change> changes = new ArrayList<>();
+        /** What is in it, if it is a directory. */
+        private Optional<SimulatedDisk> below = Optional.empty();
 
         private void change(Change change) {
             now = applied(now, change);
@@ -88,6 +101,7 @@ public final class SimulatedDisk implements Directory {
             Content survivor = new Content();
             survivor.durable = left;
             survivor.now = left;
+            survivor.below = below.map(directory -> directory.afterPowerLoss(random));
             return survivor;
         }
 
@@ -95,6 +109,7 @@ public final class SimulatedDisk implements Directory {
             Content copy = new Content();
             copy.durable = durable;
             copy.now = now;
+            copy.below = below.map(SimulatedDisk::afterKill);
             copy.changes.addAll(changes);
             return copy;
         }
@@ -140,10 +155,14 @@ public final class SimulatedDisk implements Directory {
         return syncs;
     }
 
+    public boolean hasPower() {
+        return root.stepsLeft > 0;
+    }
+
     private void step() throws PowerLoss {
-        steps++;
-        if (--stepsLeft <= 0) {
-            stepsLeft = 0;
+        root.steps++;
+        if (--root.stepsLeft <= 0) {
+            root.stepsLeft = 0;
             throw new PowerLoss();
         }
     }
@@ -208,7 +227,9 @@ public final class SimulatedDisk implements Directory {
     }
 
     private void change(NameChange change) throws PowerLoss {
-        nameChanges.add(change); // it may have happened though power was lost at it
+        if (hasPower()) {
+            nameChanges.add(change); // it may have happened though power was lost at it
+        }
         step();
         change.apply(names);
     }
@@ -222,6 +243,20 @@ public final class SimulatedDisk implements Directory {
         Content fresh = new Content();
         change(all -> all.put(name, fresh));
         return new OpenFile(fresh);
+    }
+
+    /** Makes a directory in this one, which is renamed and deleted as a file is, and loses power with it. */
+    public void createDirectory(String name) throws IOException {
+        Content fresh = new Content();
+        fresh.below = Optional.of(new SimulatedDisk());
+        change(all -> all.put(name, fresh));
+    }
+
+    /** One that {@link #createDirectory} made. */
+    public SimulatedDisk directory(String name) {
+        SimulatedDisk directory = names.get(name).below.orElseThrow();
+        directory.root = root;
+        return directory;
     }
 
     @Override
@@ -292,7 +327,7 @@ public final class SimulatedDisk implements Directory {
         }
 
         private void change(Change change) throws PowerLoss {
-            if (stepsLeft > 0) {
+            if (hasPower()) {
                 content.change(change); // any part of it may have come to the disk though power was lost at it
             }
             step();
