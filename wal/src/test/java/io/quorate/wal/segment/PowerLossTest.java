@@ -2,25 +2,32 @@ package io.quorate.wal.segment;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.io.SimulatedDisk;
 import io.quorate.wal.io.SimulatedDisk.PowerLoss;
 import java.io.IOException;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A log on a disk that loses power at each write, cut, fsync and change of a name, and keeps what it likes of what was not synced. */
 class PowerLossTest {
-    private static final int SEEDS = Integer.getInteger("quorate.seeds", 200);
     private static final int STEPS = 40;
 
     @Test
     void whatWasDurableIsFoundAfterALossOfPowerAtAnyStep() {
-        int first = Integer.getInteger("quorate.seed", 0);
-        int last = System.getProperty("quorate.seed") == null ? SEEDS : first + 1;
-        for (int seed = first; seed < last; seed++) {
-            int steps = live(seed, Integer.MAX_VALUE);
-            for (int lostAt = 1; lostAt <= steps; lostAt++) {
-                live(seed, lostAt);
-            }
+        SimulatedDisk.seeds(200).forEach(PowerLossTest::losePowerAtEveryStep);
+    }
+
+    @Test
+    @Tag("chaos")
+    void whatWasDurableIsFoundInThousandsOfLives() {
+        SimulatedDisk.seeds(2_000).forEach(PowerLossTest::losePowerAtEveryStep);
+    }
+
+    private static void losePowerAtEveryStep(int seed) {
+        int steps = live(seed, Integer.MAX_VALUE);
+        for (int lostAt = 1; lostAt <= steps; lostAt++) {
+            live(seed, lostAt);
         }
     }
 
