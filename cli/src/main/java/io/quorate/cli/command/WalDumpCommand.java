@@ -65,7 +65,7 @@ final class WalDumpCommand extends WalCommand.OnDirectory implements Callable<In
             output().line("{\"entries\":[");
         }
         try {
-            LogDump.run(directory, from, this::print);
+            LogDump.run(directory, from, since == null ? Instant.MIN : since, this::print);
         } catch (IOException e) {
             if (!output().json()) {
                 throw e;
@@ -84,9 +84,6 @@ final class WalDumpCommand extends WalCommand.OnDirectory implements Callable<In
         Instant time = Instant.ofEpochMilli(entry.timestampMillis());
         if (until != null && time.isAfter(until)) {
             return false;
-        }
-        if (since != null && time.isBefore(since)) {
-            return true;
         }
         output().line(output().json() ? (printed > 0 ? "," : "") + Output.toJson(json(entry)) : line(entry));
         printed++;

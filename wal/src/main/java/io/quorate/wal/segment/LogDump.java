@@ -6,6 +6,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -14,13 +15,15 @@ import java.util.function.Predicate;
 public final class LogDump {
     private final Directory directory;
     private final long from;
+    private final Instant since;
     private final Predicate<LogEntry> visitor;
     /** The entry that the next segment begins with; 0 before the first one that is read. */
     private long next;
 
-    private LogDump(Directory directory, long from, Predicate<LogEntry> visitor) {
+    private LogDump(Directory directory, long from, Instant since, Predicate<LogEntry> visitor) {
         this.directory = directory;
         this.from = from;
+        this.since = since;
         this.visitor = visitor;
     }
 
@@ -31,15 +34,36 @@ public final class LogDump {
      * @throws SegmentDamagedException where one is not intact, behind those that are; a torn tail is the end of the log
      */
     public static void run(Directory directory, Lsn from, Predicate<LogEntry> visitor) throws IOException {
-        LogDump dump = new LogDump(directory, from.value(), visitor);
+        run(directory, from, Instant.MIN, visitor);
+    }
+
+    /** The same without entries before a time. Of a sealed segment that ends before it only the footer is read. */
+    public static void run(Directory directory, Lsn from, Instant since, Predicate<LogEntry> visitor)
+            throws IOException {
+        LogDump dump = new LogDump(directory, from.value(), since, visitor);
         List<String> names = LogCheck.segments(directory);
         for (int i = 0; i < names.size(); i++) {
             boolean isLast = i == names.size() - 1;
             boolean isBefore = !isLast && SegmentFormat.firstLsnOf(names.get(i + 1)) <= from.value();
-            if (!isBefore && !dump.segment(names.get(i), isLast)) {
+            if (!isBefore && !dump.passesOver(names.get(i)) && !dump.segment(names.get(i), isLast)) {
                 return;
             }
         }
+    }
+
+    /** Goes behind a segment if its footer says that all of it is too early: times never go back in a log. */
+    private boolean passesOver(String name) throws IOException {
+        try (BlockFile file = directory.open(name)) {
+            Optional<SegmentSummary> early = SegmentFooter.read(file)
+                    .map(SegmentFooter::summary)
+                    .filter(summary -> isEarly(summary.lastTimestampMillis()));
+            early.ifPresent(summary -> next = summary.lastLsn() + 1);
+            return early.isPresent();
+        }
+    }
+
+    private boolean isEarly(long timestampMillis) {
+        return Instant.ofEpochMilli(timestampMillis).isBefore(since);
     }
 
     private boolean segment(String name, boolean isLast) throws IOException {
@@ -58,8 +82,9 @@ public final class LogDump {
             EntryCursor cursor = new EntryCursor(file, contents.summary().end(), end);
             try {
                 while (cursor.advance()) {
-                    contents.add(cursor.entry());
-                    if (cursor.entry().lsn().value() >= from && !visitor.test(cursor.entry())) {
+                    LogEntry entry = cursor.entry();
+                    SegmentScan.take(entry, contents);
+                    if (entry.lsn().value() >= from && !isEarly(entry.timestampMillis()) && !visitor.test(entry)) {
                         return false;
                     }
                 }

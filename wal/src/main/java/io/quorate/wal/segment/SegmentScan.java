@@ -2,6 +2,7 @@ package io.quorate.wal.segment;
 
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.LogEntry;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -19,13 +20,20 @@ final class SegmentScan {
         EntryCursor cursor = new EntryCursor(file, contents.summary().end(), end);
         try {
             while (cursor.advance()) {
-                contents.add(cursor.entry());
+                take(cursor.entry(), contents);
             }
             return Optional.empty();
         } catch (CorruptFormatException stop) {
             return Optional.of(stop);
+        }
+    }
+
+    /** @throws CorruptFormatException if an entry that was read cannot follow those before it */
+    static void take(LogEntry entry, SegmentContents contents) {
+        try {
+            contents.add(entry);
         } catch (IllegalArgumentException outOfOrder) {
-            return Optional.of(new CorruptFormatException(outOfOrder.getMessage(), outOfOrder));
+            throw new CorruptFormatException(outOfOrder.getMessage(), outOfOrder);
         }
     }
 }

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** A changed bit anywhere in what was durable is refused, whatever ended the log. */
 class DamageTest {
-    private static SimulatedDisk written(boolean closed) throws IOException {
+    /** A hundred entries in three segments; the time of each is one less than its LSN. */
+    static SimulatedDisk written(boolean closed) throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
         SegmentedLog log = SegmentedLog.open(disk, LogLife.IDENTITY, LogLife.SMALL);
         for (int i = 0; i < 100; i++) {
