@@ -2,6 +2,7 @@ package io.quorate.wal.archive;
 
 import io.quorate.wal.log.Lsn;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * An object of an archive, or several that make one state.
@@ -18,6 +19,8 @@ import java.util.Objects;
  */
 public record ArchivePiece(
         Kind kind, Lsn first, Lsn last, long fromMillis, long toMillis, long bytes, int crc, String name, int objects) {
+    private static final Pattern NAME = Pattern.compile("[a-z0-9.-]+(/[a-z0-9.-]+)*");
+
     /** What a piece holds. */
     public enum Kind {
         LOG,
@@ -26,9 +29,16 @@ public record ArchivePiece(
 
     public ArchivePiece {
         Objects.requireNonNull(kind, "kind");
-        Objects.requireNonNull(name, "name");
+        checkName(name);
         if (last.compareTo(first) < 0 || objects < 1 || kind == Kind.LOG && objects != 1) {
             throw new IllegalArgumentException("piece " + name + " of entries " + first + " to " + last);
+        }
+    }
+
+    /** As {@link ArchiveStore} has them. */
+    static void checkName(String name) {
+        if (!NAME.matcher(name).matches() || name.contains("..")) {
+            throw new IllegalArgumentException("no name of an object: '" + name + "'");
         }
     }
 

@@ -3,14 +3,16 @@ package io.quorate.wal.archive;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * An archive in a directory, which all nodes of a shard have to see under the same path: a network file system. Its file system must know hard
@@ -26,9 +28,7 @@ public final class DirectoryArchiveStore implements ArchiveStore {
     }
 
     private Path path(String name) {
-        if (!name.matches("[a-z0-9.-]+(/[a-z0-9.-]+)*") || name.contains("..")) {
-            throw new IllegalArgumentException("no name of an object: '" + name + "'");
-        }
+        ArchivePiece.checkName(name);
         return root.resolve(name);
     }
 
@@ -62,20 +62,29 @@ public final class DirectoryArchiveStore implements ArchiveStore {
         if (!Files.isDirectory(root)) {
             return List.of();
         }
-        while (true) {
-            try (Stream<Path> files = Files.walk(root)) {
-                return files.filter(Files::isRegularFile)
-                        .filter(file -> !file.getFileName().toString().startsWith(UNFINISHED))
-                        .map(file -> root.relativize(file).toString())
-                        .filter(name -> name.startsWith(prefix))
-                        .sorted()
-                        .toList();
-            } catch (UncheckedIOException e) {
-                if (!(e.getCause() instanceof NoSuchFileException)) { // else a writer removed it meanwhile
-                    throw e.getCause();
+        List<String> names = new ArrayList<>();
+        Path real = root.toRealPath(); // a walk does not enter a link
+        Files.walkFileTree(real, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                String name = real.relativize(file).toString();
+                if (name.startsWith(prefix)
+                        && !file.getFileName().toString().startsWith(UNFINISHED)
+                        && Files.isRegularFile(file)) {
+                    names.add(name);
                 }
+                return FileVisitResult.CONTINUE;
             }
-        }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                if (failure instanceof NoSuchFileException) { // a writer removed it meanwhile
+                    return FileVisitResult.CONTINUE;
+                }
+                throw failure;
+            }
+        });
+        return names.stream().sorted().toList();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.wal.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.wal.log.Bytes;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
@@ -12,6 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 class DirectoryArchiveStoreTest {
     @TempDir
     Path directory;
+
+    @Test
+    void objectsAreListedWhereTheDirectoryIsALink() throws IOException {
+        Path real = Files.createDirectory(directory.resolve("real"));
+        ArchiveStore store = new DirectoryArchiveStore(Files.createSymbolicLink(directory.resolve("link"), real));
+        store.putIfAbsent("log/a", Bytes.utf8("content"));
+        assertThat(store.list("log/")).containsExactly("log/a");
+    }
 
     @Test
     void objectsAreListedWhileOthersComeAndGo() throws Exception {
