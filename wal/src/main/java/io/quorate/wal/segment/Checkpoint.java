@@ -33,7 +33,8 @@ final class Checkpoint {
         }
         if (bytes.intAt(0) != MAGIC
                 || bytes.intAt(16) != bytes.crc32c(0, 16)
-                || bytes.intAt(4) != VERSION_AND_RESERVED) {
+                || bytes.intAt(4) != VERSION_AND_RESERVED
+                || bytes.longAt(8) < 0) {
             throw new IOException(
                     directory.pathOf(NAME)
                             + " is damaged or of a newer version; without it the log has no checkpoint, and all of it is replayed");

@@ -322,6 +322,9 @@ public final class FollowedLog {
         log.parts = stored.intAt(12);
         log.copy = stored.longAt(16);
         log.fork = stored.longAt(24);
+        if (log.fork < 0) {
+            throw new CorruptFormatException("what a log follows is stored with a fork at entry " + log.fork);
+        }
         return log;
     }
 }

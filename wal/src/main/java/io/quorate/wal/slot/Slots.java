@@ -204,6 +204,14 @@ public final class Slots {
         if (stored.intAt(end) != stored.crc32c(0, end)) {
             throw new CorruptFormatException("stored slots do not match their checksum");
         }
+        try {
+            return decode(stored.slice(0, end));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | ArithmeticException e) {
+            throw new CorruptFormatException("stored slots cannot be understood: " + e.getMessage(), e);
+        }
+    }
+
+    private static Slots decode(Bytes stored) {
         Slots slots = new Slots();
         int at = HEADER_BYTES;
         for (int left = stored.intAt(4) & 0xffffff; left > 0; left--) {
@@ -218,6 +226,9 @@ public final class Slots {
                     stored.at(at + 17) == 1);
             slots.byName.put(slot.name(), slot);
             at += SLOT_BYTES + nameLength + targetLength;
+        }
+        if (at != stored.length()) {
+            throw new CorruptFormatException("stored slots end at byte " + at + " of " + stored.length());
         }
         slots.since = stored.longAt(8);
         slots.changed(new Lsn(slots.since));

@@ -48,13 +48,13 @@ class ArchiveTest {
                 .encoded();
     }
 
-    private static boolean addLog(Archive archive, String name, long first, long last) throws IOException {
+    static boolean addLog(Archive archive, String name, long first, long last) throws IOException {
         Archive.PieceWriter writer = archive.begin(Kind.LOG, name);
         writer.put(log(first, last));
         return writer.finish(new Archive.Content(new Lsn(first), new Lsn(last), 10 * first, 10 * last, HISTORY));
     }
 
-    private static boolean addState(Archive archive, String name, long lsn) throws IOException {
+    static boolean addState(Archive archive, String name, long lsn) throws IOException {
         Archive.PieceWriter writer = archive.begin(Kind.STATE, name);
         for (int number = 0; number < 2; number++) {
             ShippedState part = new ShippedState(

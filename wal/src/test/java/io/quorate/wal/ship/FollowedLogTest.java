@@ -9,6 +9,7 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.Fuzz;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
@@ -18,6 +19,8 @@ import io.quorate.wal.ship.ShippedState.Range;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class FollowedLogTest {
@@ -60,6 +63,14 @@ class FollowedLogTest {
                 RejectReason.OTHER_HISTORY,
                 differs);
         assertRefused(log.objectionTo(shipped(5, entry(2, "b")), new Lsn(1)), RejectReason.OTHER_HISTORY, differs);
+    }
+
+    @Property
+    void whatIsStoredBrokenWithTheRightChecksumIsReadOrRefused(@ForAll long seed) {
+        FollowedLog following = FollowedLog.standby();
+        following.followed(HISTORY, entry(1, "a"));
+        Bytes stored = new Fuzz(seed).forged(following.drainChange().orElseThrow());
+        Fuzz.readsOrRefuses(() -> FollowedLog.load(stored).standing(), CorruptFormatException.class);
     }
 
     @Test
