@@ -289,7 +289,10 @@ final class StandbyCommand extends CommandGroup {
                 long lost = Math.max(0, answer.path("primary").asLong() - last);
                 text += ". The primary was last heard of "
                         + answer.path("heardMillis").asLong() + " ms ago, and had "
-                        + (lost == 0 ? "no more then" : Amount.entries(lost) + " more then, which are lost");
+                        + (lost == 0 ? "no more then" : Amount.entries(lost) + " more then, which are lost")
+                        + "; what it took since and did not send is lost";
+            } else {
+                text += ". How far the primary was is not known here: all that it had behind that entry is lost";
             }
             output().print(answer, text);
         }

@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,14 +28,6 @@ class ArchiveCommandsTest {
 
     @TempDir
     private Path directory;
-
-    private static CommandRun run(String line) {
-        CommandRun run = CommandRun.of(
-                (line + (line.startsWith("archive list") || line.startsWith("archive verify") ? "" : " --timeout 60s"))
-                        .split(" +"));
-        assertThat(run.status()).as(line + ": " + run).isZero();
-        return run;
-    }
 
     /** One block of commands, with an archive and a time of the test's own. */
     private static List<String> guide(int number, Path archive, Instant time) throws IOException {

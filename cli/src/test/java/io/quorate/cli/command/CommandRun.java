@@ -1,5 +1,7 @@
 package io.quorate.cli.command;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
@@ -11,5 +13,12 @@ record CommandRun(int status, String out, String err) {
         int status = Main.commandLine(new PrintWriter(out, true), new PrintWriter(err, true))
                 .execute(args);
         return new CommandRun(status, out.toString(), err.toString());
+    }
+
+    /** Runs a line that has to succeed; with patience, where it asks a cluster. */
+    static CommandRun run(String line) {
+        CommandRun run = of((line + (line.contains("--server") ? " --timeout 60s" : "")).split(" +"));
+        assertThat(run.status()).as(line + ": " + run).isZero();
+        return run;
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.cli.command;
 
+import static io.quorate.cli.command.TwoClusters.KEY;
+import static io.quorate.cli.command.TwoClusters.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,15 +16,14 @@ import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
+import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -33,19 +34,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A standby that is reached over HTTP, by whoever has its key. */
 class HttpStandbyTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
-    private static final byte[] KEY = "0123456789abcdef0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
-
     @TempDir
     private Path directory;
 
     private final int port = FreePorts.pick(1).get(0);
     private final URI uri = URI.create("http://127.0.0.1:" + port + HttpShipping.PATH);
 
-    private static CommandRun run(String line) {
-        CommandRun run = CommandRun.of((line + " --timeout 60s").split(" +"));
-        assertThat(run.status()).as(line + ": " + run).isZero();
-        return run;
+    private TwoClusters clusters() throws IOException {
+        String key = "shippingKey: ../key\n";
+        return new TwoClusters(directory, 1, key, key + "http: 127.0.0.1:" + port + "\n");
     }
 
     private static boolean sends() {
@@ -67,25 +64,13 @@ class HttpStandbyTest {
 
     @Test
     void entriesComeOverHttpOnceAndOnlyFromWhoeverHasTheKey() throws Exception {
-        Path key = Files.write(directory.resolve("key"), KEY);
-        Path a = Files.createDirectory(directory.resolve("a"));
-        Path b = Files.createDirectory(directory.resolve("b"));
-        try (LocalNodes primary = new LocalNodes(a, 1, "shippingKey: " + key + "\n");
-                LocalNodes standby = new LocalNodes(b, 1, "shippingKey: " + key + "\nhttp: 127.0.0.1:" + port + "\n")) {
-            primary.start(1);
-            standby.start(1);
-            String atA = " --server " + primary.address(1);
-            String atB = " --server " + standby.address(1);
-            run("init" + atA);
-            run("init" + atB);
-            run("shards create orders --replicas 1" + atA);
-            run("standby create orders --replicas 1" + atB);
-            run("kv put orders k1 v1" + atA);
-            run("standby attach orders http://127.0.0.1:" + port + " --compress lz4" + atA);
-            run("kv put orders k2 v2" + atA);
-            await("the standby has everything")
-                    .atMost(PATIENCE)
-                    .until(() -> run("standby list orders" + atA).out().contains(", 0 entries behind"));
+        try (TwoClusters two = clusters()) {
+            two.found();
+            two.createOrders("kv");
+            two.atA("kv put orders k1 v1");
+            two.atA("standby attach orders http://127.0.0.1:" + port + " --compress lz4");
+            two.atA("kv put orders k2 v2");
+            two.awaitSentBy(two.a);
 
             ShipSeal seal = new ShipSeal(KEY, InstantSource.system());
             ShippedEntries nothing = new ShippedEntries(LogHistory.of(new UUID(1, 2)), 0, List.of());
@@ -124,10 +109,10 @@ class HttpStandbyTest {
                     .atMost(PATIENCE)
                     .until(() -> post(request, seal.seal(request)).statusCode() == 409);
 
-            run("standby promote orders --yes" + atB);
-            assertThat(run("kv get orders k2" + atB).out().strip()).isEqualTo("v2");
+            two.atB("standby promote orders --yes");
+            assertThat(two.atB("kv get orders k2")).isEqualTo("v2");
             assertThat(sends()).isTrue();
-            run("shards remove orders --yes" + atA);
+            two.atA("shards remove orders --yes");
             await("nobody sends the log of a shard that is gone")
                     .atMost(PATIENCE)
                     .until(() -> !sends());

@@ -42,6 +42,11 @@ final class LocalNodes implements AutoCloseable {
     }
 
     NodeDaemon start(int node) throws IOException {
+        return start(node, settings);
+    }
+
+    /** With other settings than the rest, or than before. */
+    NodeDaemon start(int node, String ownSettings) throws IOException {
         Path file = Files.writeString(
                 directory.resolve("n" + node + ".yaml"), """
                 node: n%1$d
@@ -49,7 +54,7 @@ final class LocalNodes implements AutoCloseable {
                 dataDirectory: n%1$d
                 memory: 32MiB
                 preset: many-shards
-                %3$s""".formatted(node, address(node), settings));
+                %3$s""".formatted(node, address(node), ownSettings));
         NodeDaemon daemon = NodeDaemon.start(
                 ConfigFile.read(file), ApplicationCatalog.of(List.of(KvApplication::new, LogApplication::new)));
         running.add(daemon);
@@ -70,6 +75,11 @@ final class LocalNodes implements AutoCloseable {
         return running.stream()
                 .flatMap(daemon -> daemon.node().host().orElseThrow().find(new ShardId(shard)).stream())
                 .toList();
+    }
+
+    /** Of the state of a shard's first replica. */
+    String digest(String shard) {
+        return replicas(shard).get(0).digest().join().sha256();
     }
 
     /** Stops what runs; {@link #start} may start it again. */

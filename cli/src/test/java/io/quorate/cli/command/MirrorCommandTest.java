@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.subscribe.KvMirror;
@@ -14,12 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MirrorCommandTest {
     @TempDir
     private Path directory;
-
-    private static CommandRun run(String line) {
-        CommandRun run = CommandRun.of((line + " --timeout 60s").split(" +"));
-        assertThat(run.status()).as(line + ": " + run).isZero();
-        return run;
-    }
 
     private static Map<String, String> keys(String shard, String at) {
         Map<String, String> keys = new TreeMap<>();

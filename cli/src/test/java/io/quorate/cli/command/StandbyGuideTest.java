@@ -1,12 +1,23 @@
 package io.quorate.cli.command;
 
+import static io.quorate.cli.command.CommandRun.run;
+import static io.quorate.cli.command.TwoClusters.PATIENCE;
+import static io.quorate.cli.command.TwoClusters.awaitAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.statemachine.host.ShardShipping;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.ship.Compression;
+import io.quorate.wal.ship.ShipRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -16,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What docs/standby.md tells to type is typed here, at two clusters in this JVM. */
 class StandbyGuideTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final Pattern BLOCK = Pattern.compile("```sh\\n(.*?)```", Pattern.DOTALL);
 
     @TempDir
@@ -38,18 +48,6 @@ class StandbyGuideTest {
                 .toList();
     }
 
-    private static CommandRun run(String line) {
-        CommandRun run = CommandRun.of((line + " --timeout 60s").split(" +"));
-        assertThat(run.status()).as(line + ": " + run).isZero();
-        return run;
-    }
-
-    private static void awaitAll(String list) {
-        await("the standby has everything")
-                .atMost(PATIENCE)
-                .until(() -> run(list).out().contains(", 0 entries behind"));
-    }
-
     private static void put(String servers, String key, String value) {
         run("kv put orders " + key + " " + value + " --server " + servers);
     }
@@ -60,24 +58,19 @@ class StandbyGuideTest {
 
     @Test
     void whatOnlyTheOldPrimaryHasIsSavedAndCountedBeforeItRejoins() throws IOException {
-        try (LocalNodes a = new LocalNodes(Files.createDirectory(directory.resolve("a")), 1, "");
-                LocalNodes b = new LocalNodes(Files.createDirectory(directory.resolve("b")), 1, "")) {
-            a.start(1);
-            b.start(1);
-            String atA = " --server " + a.address(1);
-            String atB = " --server " + b.address(1);
-            run("init" + atA);
-            run("init" + atB);
-            run("shards create orders --application log --replicas 1" + atA);
-            run("standby create orders --application log --replicas 1" + atB);
-            run("standby attach orders " + b.address(1) + atA);
-            run("log append orders --input " + Files.writeString(directory.resolve("1"), "shared\n") + atA);
-            awaitAll("standby list orders" + atA);
+        try (TwoClusters two = new TwoClusters(directory, 1, "", "")) {
+            LocalNodes a = two.a;
+            LocalNodes b = two.b;
+            two.found();
+            two.createOrders("log");
+            two.atA("standby attach orders " + b.address(1));
+            two.atA("log append orders --input " + Files.writeString(directory.resolve("1"), "shared\n"));
+            two.awaitSentBy(a);
             b.stopAll();
-            run("log append orders --input " + Files.writeString(directory.resolve("2"), "lost 1\nlost 2\n") + atA);
+            two.atA("log append orders --input " + Files.writeString(directory.resolve("2"), "lost 1\nlost 2\n"));
             a.stopAll();
             b.start(1);
-            run("standby promote orders --yes" + atB);
+            assertThat(two.atB("standby promote orders --yes")).contains("How far the primary was is not known");
             a.start(1);
             awaitFork(a.address(1));
 
@@ -88,7 +81,34 @@ class StandbyGuideTest {
                     .satisfiesExactly(line -> assertThat(line).contains("lost 1"), line -> assertThat(line)
                             .contains("lost 2"));
             run(back.get(1));
-            awaitAll("standby list orders" + atB);
+            two.awaitSentBy(b);
+        }
+    }
+
+    /** The test is the sender: so the standby hears of exactly three entries that never come. */
+    @Test
+    void aPromotionSaysHowManyEntriesAreLostAndHasThoseBeforeThem() throws IOException {
+        try (TwoClusters two = new TwoClusters(directory, 1, "", "")) {
+            two.found();
+            two.createOrders("kv");
+            ShardShipping primary = two.a.replicas("orders").get(0).shipping();
+            two.atA("kv put orders k kept");
+            List<LogEntry> sent = primary.tail(new Lsn(1), SliceLimits.DEFAULT, PATIENCE)
+                    .join()
+                    .entries();
+            LogRecord batch = LogRecord.sessionless(
+                    EntryKind.SHIPPED, primary.shipped(0, sent).encode(Compression.NONE));
+            ShardShipping standby = two.b.replicas("orders").get(0).shipping();
+            ShardId orders = new ShardId("orders");
+            long token = standby.follow(new ShipRequest(orders, 0, Lsn.ZERO, batch), PATIENCE)
+                    .join()
+                    .token();
+            standby.follow(new ShipRequest(orders, token, new Lsn(sent.size() + 3), batch), PATIENCE)
+                    .join();
+
+            assertThat(two.atB("standby promote orders --yes"))
+                    .contains("everything up to entry " + sent.size() + ".", "had 3 entries more then, which are lost");
+            assertThat(two.atB("kv get orders k")).isEqualTo("kept");
         }
     }
 
@@ -101,23 +121,16 @@ class StandbyGuideTest {
 
     @Test
     void aSecondClusterTakesOverAsItSays() throws IOException {
-        Path first = Files.createDirectory(directory.resolve("a"));
-        Path second = Files.createDirectory(directory.resolve("b"));
-        try (LocalNodes a = new LocalNodes(first, 3, "drain: 1s\n");
-                LocalNodes b = new LocalNodes(second, 3, "drain: 1s\n")) {
-            for (int node = 1; node <= 3; node++) {
-                a.start(node);
-                b.start(node);
-            }
-            String atA = a.servers(3);
+        try (TwoClusters two = new TwoClusters(directory, 3, "drain: 1s\n", "drain: 1s\n")) {
+            two.found();
+            LocalNodes b = two.b;
+            String atA = two.a.servers(3);
             String atB = b.servers(3);
-            run("init --server " + atA);
-            run("init --server " + atB);
             run("shards create orders --server " + atA);
             put(atA, "k1", "v1");
 
             List<String> make = block(0, atA, atB);
-            make.forEach(StandbyGuideTest::run);
+            make.forEach(CommandRun::run);
             put(atA, "k2", "v2");
             awaitAll(make.get(2));
 
