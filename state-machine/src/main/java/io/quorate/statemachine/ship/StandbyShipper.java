@@ -31,7 +31,7 @@ final class StandbyShipper implements Runnable, SlotSender {
     private static final Duration IDLE = Duration.ofMillis(200);
     private static final Duration CONFIRM_EACH = Duration.ofSeconds(1);
     /** Failures that make the pause longer, to under two seconds: a standby that is in reach must not take it for our end. */
-    private static final int MOST_COUNTED_WHERE_GREETED = 5;
+    static final int MOST_COUNTED_WHERE_GREETED = 5;
 
     private final SlotSource source;
     private final ShipTarget target;

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StandbyShippers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StandbyShippers.class);
-    private static final Backoff BACKOFF =
+    static final Backoff BACKOFF =
             new Backoff(Duration.ofMillis(100).toNanos(), Duration.ofSeconds(10).toNanos());
 
     /** Of one shard's life. */
