@@ -100,12 +100,18 @@ final class LogShipping implements ShardShipping {
     public CompletableFuture<ShipAnswer> follow(ShipRequest request, Duration timeout) {
         Optional<Rejected> refusal = appends.refusal().or(() -> objectionTo(request.record()));
         if (refusal.filter(why -> why.reason() == RejectReason.OTHER_HISTORY).isEmpty()) { // else it is not the primary
-            primary.called(request.farewell());
+            if (request.farewell()) {
+                primary.farewell(request.token());
+            } else {
+                primary.called();
+            }
         }
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(answer(refusal.get()));
         }
-        primary.heard(request.token(), request.current(), shard.epoch());
+        if (!request.farewell()) { // which does not say how far the primary is
+            primary.heard(request.token(), request.current(), shard.epoch());
+        }
         return request.record().kind() == EntryKind.SHIPPED
                         && ShippedEntries.asksOnly(request.record().payload())
                 ? CompletableFuture.completedFuture(answer())

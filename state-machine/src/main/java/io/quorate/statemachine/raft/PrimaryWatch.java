@@ -53,11 +53,28 @@ final class PrimaryWatch {
     }
 
     /** A request came, which may yet be refused. */
-    synchronized void called(boolean farewell) {
+    synchronized void called() {
         calledMillis = nowMillis();
-        if (farewell) {
+    }
+
+    /**
+     * The primary sends no more. That counts once, and only where its token is from: whoever repeats it must not keep a standby from taking
+     * over.
+     *
+     * @param token 0 from builds that sent none, which counts always
+     */
+    synchronized void farewell(long token) {
+        if (token == 0 || isSinceDismissal(token)) {
             dismiss();
         }
+    }
+
+    private boolean isOwn(long token) {
+        return token != 0 && (token & ~MILLIS) == salt && (token & MILLIS) <= nowMillis();
+    }
+
+    private boolean isSinceDismissal(long token) {
+        return isOwn(token) && (token & MILLIS) > dismissedMillis;
     }
 
     /** The silence that follows is no sign of the primary's end; until it is heard of again. */
@@ -72,11 +89,10 @@ final class PrimaryWatch {
      * @param epoch that this replica leads
      */
     synchronized void heard(long token, Lsn current, long epoch) {
-        boolean own = token != 0 && (token & ~MILLIS) == salt && (token & MILLIS) <= nowMillis();
-        if (own && (token & MILLIS) > dismissedMillis) {
+        if (isSinceDismissal(token)) {
             heardEpoch = epoch;
         }
-        if (own && (token & MILLIS) > saidMillis) {
+        if (isOwn(token) && (token & MILLIS) > saidMillis) {
             saidMillis = token & MILLIS;
             lsn = current.value();
             fresh.primaryHad(current, saidMillis);

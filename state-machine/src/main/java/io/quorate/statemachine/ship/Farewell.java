@@ -33,7 +33,7 @@ final class Farewell implements Runnable {
     private final Function<String, StandbyLink> connect;
     private final Backoff backoff;
     private final SplittableRandom random;
-    private final ShipRequest request;
+    private final ShipRequest greeting;
 
     Farewell(SlotSource source, ShipTarget target, Function<String, StandbyLink> connect, Backoff backoff, long seed) {
         this.name = source.name();
@@ -41,12 +41,11 @@ final class Farewell implements Runnable {
         this.connect = connect;
         this.backoff = backoff;
         this.random = new SplittableRandom(seed);
-        this.request = new ShipRequest(
+        this.greeting = new ShipRequest(
                 target.shard().orElse(source.shard().descriptor().shard()),
                 0,
                 Lsn.ZERO,
-                LogRecord.sessionless(EntryKind.SHIPPED, source.encode(0, List.of(), target.compression())),
-                true);
+                LogRecord.sessionless(EntryKind.SHIPPED, source.encode(0, List.of(), target.compression())));
     }
 
     void start() {
@@ -64,7 +63,7 @@ final class Farewell implements Runnable {
                     target.addresses().get(attempt % target.addresses().size()));
             leader = Optional.empty();
             try (StandbyLink link = connect.apply(address)) {
-                ShipAnswer answer = new ShipWindow(link, (taken, after) -> {}).ask(request);
+                ShipAnswer answer = say(new ShipWindow(link, (taken, after) -> {}));
                 if (answer.refusal().filter(ELSEWHERE::contains).isEmpty()) {
                     log.info("[{}] sends no more; the standby knows", name);
                     return;
@@ -82,6 +81,14 @@ final class Farewell implements Runnable {
                 "[{}] sends no more, and could not tell the standby, which may take this shard's place if it is to do so by itself: {}",
                 name,
                 problem);
+    }
+
+    /** With a token of whoever hears it, so that it is worth nothing elsewhere, or a second time. */
+    private ShipAnswer say(ShipWindow window) {
+        ShipAnswer greeted = window.ask(greeting);
+        return greeted.token() == 0
+                ? greeted
+                : window.ask(new ShipRequest(greeting.shard(), greeted.token(), Lsn.ZERO, greeting.record(), true));
     }
 
     private boolean pause(int attempt) {

@@ -15,7 +15,7 @@ class PrimaryWatchTest {
 
     /** One request, with the token of an answer. */
     private void hear(long token, long epoch) {
-        watch.called(false);
+        watch.called();
         watch.heard(token, new Lsn(7), epoch);
     }
 
@@ -31,7 +31,7 @@ class PrimaryWatchTest {
         hear(answer(), EPOCH);
         millis += 50;
         assertThat(watch.silence(EPOCH)).contains(Duration.ofMillis(50));
-        watch.called(false);
+        watch.called();
         millis += 20;
         assertThat(watch.silence(EPOCH)).contains(Duration.ofMillis(20));
     }
@@ -64,7 +64,7 @@ class PrimaryWatchTest {
         long before = answer();
         hear(before, EPOCH);
         long onItsWay = answer();
-        watch.called(true);
+        watch.farewell(onItsWay);
         watch.heard(onItsWay, new Lsn(8), EPOCH);
         hear(onItsWay, EPOCH);
         assertThat(watch.silence(EPOCH)).isEmpty();
@@ -72,5 +72,21 @@ class PrimaryWatchTest {
         millis++;
         hear(answer(), EPOCH);
         assertThat(watch.silence(EPOCH)).contains(Duration.ZERO);
+    }
+
+    @Test
+    void aFarewellCountsNeitherTwiceNorInAnotherProcess() {
+        long used = answer();
+        watch.farewell(used);
+        millis++;
+        hear(answer(), EPOCH);
+
+        watch.farewell(used);
+        assertThat(watch.silence(EPOCH)).isPresent();
+
+        PrimaryWatch other = new PrimaryWatch(() -> millis * 1_000_000, new Random(2));
+        millis += 1000;
+        watch.farewell(other.token());
+        assertThat(watch.silence(EPOCH)).isPresent();
     }
 }

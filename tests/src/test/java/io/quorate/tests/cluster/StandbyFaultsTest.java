@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,7 @@ class StandbyFaultsTest {
     Path directory;
 
     private final List<Shipping> shipping = new ArrayList<>();
+    private final ShipWire wire = new ShipWire();
     private InProcessCluster first;
     private InProcessCluster second;
     private HostedShard primary;
@@ -61,6 +63,7 @@ class StandbyFaultsTest {
     void start() {
         first = new InProcessCluster(directory.resolve("a"), List.of(Ledger::new), UnaryOperator.identity());
         second = new InProcessCluster(directory.resolve("b"), List.of(Ledger::new), UnaryOperator.identity());
+        second.intercept("n1", wire);
         primary = first.leader(first.found(1, "s1", Ledger.NAME));
         standby = second.leader(second.foundStandby(1, "s1", Ledger.NAME));
         primary.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE)
@@ -118,6 +121,22 @@ class StandbyFaultsTest {
         return send(batch, 0, false).refusal();
     }
 
+    private static Bytes flipped(Bytes whole) {
+        byte[] bytes = whole.toArray();
+        bytes[bytes.length - 1] ^= 1;
+        return Bytes.wrap(bytes);
+    }
+
+    private Bytes request(Bytes batch) {
+        return new ShipRequest(
+                        standby.descriptor().shard(), 0, Lsn.ZERO, LogRecord.sessionless(EntryKind.SHIPPED, batch))
+                .encode();
+    }
+
+    private ShipWire.Reply stream(Bytes... messages) {
+        return ShipWire.send(second.peer("n1").address(), messages);
+    }
+
     private void awaitProblem(String text) {
         await(text).atMost(PATIENCE).until(() -> primary.shipping()
                 .progress(SLOT)
@@ -141,17 +160,55 @@ class StandbyFaultsTest {
         assertThat(send(batch(log.subList(0, 3)))).isEmpty();
         StateDigest before = standby.digest().join();
         Bytes rest = batch(log.subList(2, log.size()));
-        byte[] flipped = rest.toArray();
-        flipped[flipped.length - 1] ^= 1;
 
         assertThat(send(batch(log.subList(0, 3)))).isEmpty();
         assertThat(send(batch(log.subList(4, log.size())))).contains(RejectReason.GAP);
         assertThat(send(rest.slice(0, rest.length() - 1))).contains(RejectReason.INVALID);
-        assertThat(send(Bytes.wrap(flipped))).contains(RejectReason.INVALID);
+        assertThat(send(flipped(rest))).contains(RejectReason.INVALID);
 
         assertThat(standby.digest().join().sha256()).isEqualTo(before.sha256());
         assertThat(standby.status().applied()).isEqualTo(new Lsn(3));
         assertThat(send(rest)).isEmpty();
+        assertThat(standby.digest().join().sha256())
+                .isEqualTo(primary.digest().join().sha256());
+    }
+
+    @Test
+    void whatComesCutFlippedOrTooLargeOverTheStreamIsRefusedAsAWholeAndTheStandbyGoesOn() {
+        List.of("a", "b", "c", "d", "e").forEach(text -> append(text, PATIENCE));
+        List<LogEntry> log = log();
+        stream(request(batch(log.subList(0, 3))));
+        StateDigest before = standby.digest().join();
+        Bytes rest = batch(log.subList(3, log.size()));
+        Bytes whole = request(rest);
+        LogEntry good = log.get(3);
+        LogEntry large =
+                new LogEntry(good.lsn().next(), good.epoch(), good.timestampMillis(), record("x".repeat(3 << 20)));
+
+        for (Bytes broken :
+                List.of(Bytes.EMPTY, whole.slice(0, 21), whole.slice(0, whole.length() - 1), flipped(whole))) {
+            Status end = stream(broken).status();
+            assertThat(end.getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+            assertThat(end.getDescription()).startsWith("malformed message: ");
+        }
+        Status beyondThePort = stream(Bytes.wrap(new byte[(64 << 20) + 1])).status();
+        assertThat(beyondThePort.getCode())
+                .as("gRPC breaks it off unread")
+                .isIn(Status.Code.CANCELLED, Status.Code.RESOURCE_EXHAUSTED);
+        List<ShipAnswer> answers = stream(
+                        request(rest.slice(0, rest.length() - 1)),
+                        request(flipped(rest)),
+                        request(batch(List.of(good, large))))
+                .answers();
+        assertThat(answers)
+                .extracting(answer -> answer.refusal().orElseThrow())
+                .containsExactly(RejectReason.INVALID, RejectReason.INVALID, RejectReason.TOO_LARGE);
+        assertThat(answers.get(2).message()).contains("exceeds the shard's limit");
+        assertThat(standby.digest().join().sha256()).isEqualTo(before.sha256());
+        assertThat(standby.status().applied()).isEqualTo(new Lsn(3));
+
+        assertThat(stream(request(flipped(rest)), whole).answers().get(1).refusal())
+                .isEmpty();
         assertThat(standby.digest().join().sha256())
                 .isEqualTo(primary.digest().join().sha256());
     }
@@ -271,5 +328,32 @@ class StandbyFaultsTest {
         assertThat(standby.shipping().silence()).isPresent();
         send(batch(List.of()), 0, true);
         assertThat(standby.shipping().silence()).isEmpty();
+    }
+
+    private void awaitWatch(boolean watched) {
+        await().atMost(PATIENCE).until(() -> standby.shipping().silence().isPresent() == watched);
+    }
+
+    @Test
+    void allThatAPrimarySentChangesNothingWhenItIsReplayedNotEvenItsFarewell() {
+        attach(second, 0);
+        shipping.add(new Shipping(first));
+        append("before", PATIENCE);
+        awaitWatch(true);
+        change(SlotCommand.of(Operation.PAUSE, SLOT));
+        awaitWatch(false);
+        assertThat(standby.shipping().primary().orElseThrow().lsn()).isGreaterThan(Lsn.ZERO);
+        List<Bytes> overheard = wire.overheard();
+        assertThat(overheard).anyMatch(request -> ShipRequest.decode(request).farewell());
+        change(SlotCommand.of(Operation.RESUME, SLOT));
+        append("behind", PATIENCE);
+        awaitWatch(true);
+        String digest = primary.digest().join().sha256();
+        shipping.forEach(Shipping::close);
+
+        assertThat(stream(overheard.toArray(Bytes[]::new)).answers()).hasSameSizeAs(overheard);
+
+        assertThat(standby.shipping().silence()).as("it would still take over").isPresent();
+        assertThat(standby.digest().join().sha256()).isEqualTo(digest);
     }
 }

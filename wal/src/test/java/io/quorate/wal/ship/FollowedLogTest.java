@@ -96,6 +96,14 @@ class FollowedLogTest {
         assertRefused(log.objectionTo(part(3, 0, false), new Lsn(50)), RejectReason.OTHER_HISTORY, "create it anew");
     }
 
+    @Test
+    void partsOfAnEarlierStateThatComeAgainAreNotMixedWithThoseOfALaterOne() {
+        log.copied(part(2, 0, false));
+        assertRefused(log.objectionTo(part(1, 1, true), Lsn.ZERO), RejectReason.GAP, "earlier parts");
+        log.copied(part(1, 0, false));
+        assertRefused(log.objectionTo(part(2, 1, true), Lsn.ZERO), RejectReason.GAP, "earlier parts");
+    }
+
     private static Optional<Rejected> refusal(FollowedLog log, Bytes group) {
         return log.answerToPromotion(group).map(Rejected.class::cast);
     }
