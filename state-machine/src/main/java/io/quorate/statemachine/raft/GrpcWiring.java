@@ -106,7 +106,8 @@ public final class GrpcWiring {
         TlsFiles files = tls.get();
         File trusted = files.trusted().toFile();
         try {
-            SslContextBuilder context = GrpcSslContexts.forClient().trustManager(trusted);
+            SslContextBuilder context =
+                    GrpcSslContexts.forClient().trustManager(trusted).protocols(TlsFiles.PROTOCOL);
             if (files.mutual()) {
                 context.keyManager(
                         files.certificate().toFile(), files.privateKey().toFile());

@@ -1,16 +1,20 @@
 package io.quorate.statemachine.ship;
 
+import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLParameters;
 
 /** {@link StandbyLink} by requests to the port on which a node serves its pages: one after the other, since HTTP keeps no order. */
 final class HttpStandbyLink implements StandbyLink {
@@ -29,6 +33,7 @@ final class HttpStandbyLink implements StandbyLink {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT);
         how.tls().ifPresent(builder::sslContext);
+        builder.sslParameters(new SSLParameters(null, new String[] {TlsFiles.PROTOCOL}));
         this.client = builder.build();
     }
 
@@ -49,10 +54,19 @@ final class HttpStandbyLink implements StandbyLink {
         return client.sendAsync(post.build(), HttpResponse.BodyHandlers.ofByteArray())
                 .handle((response, failure) -> {
                     if (failure != null) {
-                        throw new StandbyLostException(uri + ": " + rootOf(failure), failure);
+                        throw new StandbyLostException(uri + ": " + rootOf(failure) + advice(failure), failure);
                     }
                     return read(response);
                 });
+    }
+
+    /** A node that does not accept a certificate hangs up without a word. */
+    private String advice(Throwable failure) {
+        boolean away =
+                failure.getCause() instanceof ConnectException || failure.getCause() instanceof HttpTimeoutException;
+        return away || !uri.getScheme().equals("https")
+                ? ""
+                : "; if that stays so: each side needs TLS 1.3 and a certificate, signed by whom the other trusts";
     }
 
     private static String rootOf(Throwable failure) {
