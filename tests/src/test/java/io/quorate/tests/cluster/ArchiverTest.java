@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
@@ -22,11 +23,15 @@ import io.quorate.wal.slot.SlotCommand.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +89,30 @@ class ArchiverTest {
         }
     }
 
+    /** Puts the archive in reach, and says where. */
+    private Path mount() throws IOException {
+        return link(Files.createDirectories(directory.resolve("volume/archive")).getParent())
+                .resolve("archive");
+    }
+
+    /** No directory: nothing can be written there. */
+    private void unmount() throws IOException {
+        link(Files.createFile(directory.resolve("nothing")));
+    }
+
+    /** In one step: the archiver would make a directory that is missing for a moment. */
+    private Path link(Path target) throws IOException {
+        Path link = Files.createSymbolicLink(directory.resolve("link"), target);
+        return Files.move(link, directory.resolve("mount"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static void awaitArchived(ArchiveStore store, Load load) {
+        Lsn last = Collections.max(load.acknowledged().keySet());
+        await("the last entry is archived")
+                .atMost(PATIENCE)
+                .until(() -> Archive.find(store).orElseThrow().manifest().end().compareTo(last) >= 0);
+    }
+
     private static void archiveTo(Path place, HostedShard leader) {
         leader.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE).join();
         String target = "archive:" + place + " flush=1";
@@ -93,7 +122,7 @@ class ArchiverTest {
 
     @Test
     void everyAcknowledgedEntryIsArchivedOnceOverFailoversAndOutagesOfTheArchive() throws IOException {
-        Path place = directory.resolve("archive");
+        Path place = mount();
         ArchiveStore store = new DirectoryArchiveStore(place);
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
@@ -105,9 +134,7 @@ class ArchiverTest {
                 load.awaitMore(200);
                 await("something is archived").atMost(PATIENCE).until(() -> Archive.find(store)
                         .isPresent());
-                Path away = directory.resolve("away");
-                Files.move(place, away);
-                Files.createFile(place); // no directory: nothing can be written there
+                unmount();
                 await("the outage is told").atMost(PATIENCE).until(() -> shipping.progress(shard, SLOT)
                         .flatMap(ShipProgress::problem)
                         .isPresent());
@@ -115,24 +142,65 @@ class ArchiverTest {
                 String leader = cluster.awaitLeader(shard);
                 cluster.stop(leader);
                 load.awaitMore(200);
-                Files.delete(place);
-                Files.move(away, place);
+                mount();
                 cluster.start(leader);
                 load.awaitMore(200);
                 load.stop();
-                Lsn last = load.acknowledged().keySet().stream()
-                        .max(Lsn::compareTo)
-                        .orElseThrow();
-                await("the last entry is archived")
-                        .atMost(PATIENCE)
-                        .until(() -> Archive.find(store)
-                                        .orElseThrow()
-                                        .manifest()
-                                        .end()
-                                        .compareTo(last)
-                                >= 0);
+                awaitArchived(store, load);
                 assertThat(read(Archive.find(store).orElseThrow())).containsAllEntriesOf(load.acknowledged());
             }
+        }
+    }
+
+    @Test
+    @Tag("chaos")
+    void anArchiveThatIsAwayWhileTheConsensusLogIsPurgedHoldsNoWriteBackAndMissesNoEntry() throws IOException {
+        Path place = mount();
+        ArchiveStore store = new DirectoryArchiveStore(place);
+        try (InProcessCluster cluster =
+                        new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), SlotTest::forgetful);
+                Shipping shipping = new Shipping(cluster)) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            HostedShard leader = cluster.leader(shard);
+            archiveTo(place, leader);
+            await("something is archived").atMost(PATIENCE).until(() -> Archive.find(store)
+                    .isPresent());
+            unmount();
+            try (QuorateClient client = cluster.client(UnaryOperator.identity());
+                    Load load = Load.start(client.shard(shard.shard()), 4, 2000)) {
+                load.awaitMore(200);
+                SlotTest.awaitPurged(cluster, shard, leader.status().committedIndex());
+                load.stop();
+                assertThat(load.unacknowledged()).isEmpty();
+                await("it is tried again and again, and what waits is counted")
+                        .atMost(PATIENCE)
+                        .until(() -> shipping.progress(shard, SLOT)
+                                .filter(now ->
+                                        now.failures() >= 3 && now.problem().isPresent() && now.lagBytes() > 200 * 2000)
+                                .isPresent());
+                cluster.stop("n1"); // nothing is left in memory
+                mount();
+                cluster.start("n1");
+
+                awaitArchived(store, load);
+                Archive archive = Archive.find(store).orElseThrow();
+                assertThat(read(archive)).containsAllEntriesOf(load.acknowledged());
+                assertThat(digestOfRestored(archive))
+                        .isEqualTo(cluster.leader(shard).digest().join().sha256());
+            }
+        }
+    }
+
+    private String digestOfRestored(Archive archive) throws IOException {
+        try (InProcessCluster other =
+                new InProcessCluster(directory.resolve("other"), List.of(Ledger::new), UnaryOperator.identity())) {
+            HostedShard restored = other.leader(other.foundStandby(1, "again", Ledger.NAME));
+            new ArchiveRestore(archive, Optional.empty(), (applied, sentBytes) -> {})
+                    .send(
+                            restored.descriptor().shard(),
+                            List.of(other.peer("n1").address()),
+                            ArchiveRestore.Until.END);
+            return restored.digest().join().sha256();
         }
     }
 }

@@ -39,7 +39,7 @@ class SlotTest {
     @TempDir
     Path directory;
 
-    private static HostConfig forgetful(HostConfig config) {
+    static HostConfig forgetful(HostConfig config) {
         return config.withRaft(SmallSegments.keeping(10, 1L << 20)).withCheckpoints(Duration.ofMillis(300), 1 << 20);
     }
 
@@ -144,7 +144,7 @@ class SlotTest {
                 .join();
     }
 
-    private static void awaitPurged(InProcessCluster cluster, ShardDescriptor shard, long index) {
+    static void awaitPurged(InProcessCluster cluster, ShardDescriptor shard, long index) {
         String leader = cluster.awaitLeader(shard);
         await("the log of the leader up to " + index + " purged")
                 .atMost(PATIENCE)
