@@ -83,7 +83,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         ShardDescriptor found = cluster().find(output()::progress, shard());
-        Optional<SlotPlace> place = Optional.ofNullable(slot).map(name -> new SlotPlace(cluster(), shard(), name));
+        Optional<SlotPlace> place = Optional.ofNullable(slot).map(name -> new SlotPlace(cluster(), found, name));
         if (place.isPresent()) {
             next = place.get().begin();
         }
@@ -141,7 +141,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         EntrySource source = source(first);
         try {
             while (true) {
-                Optional<LogPage> page = read(source);
+                Optional<LogPage> page = read(source, place);
                 if (page.isEmpty()) {
                     Optional<ShardDescriptor> again = findAgain();
                     if (again.isPresent()) {
@@ -175,9 +175,12 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     }
 
     /** Empty if it failed for a reason that passes, and somebody waits. */
-    private Optional<LogPage> read(EntrySource source) throws InterruptedException {
+    private Optional<LogPage> read(EntrySource source, Optional<SlotPlace> place) throws InterruptedException {
         try {
             LogPage page = source.read(next);
+            if (!page.next().equals(next)) {
+                place.ifPresent(SlotPlace::requireSameShard);
+            }
             if (outage.isOver()) {
                 output().note("log tail: goes on from lsn " + next
                         + leader.map(node -> ", led by " + node).orElse(""));

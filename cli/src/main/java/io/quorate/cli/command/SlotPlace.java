@@ -1,6 +1,8 @@
 package io.quorate.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.subscribe.SameShard;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
@@ -12,6 +14,7 @@ final class SlotPlace {
 
     private final ClusterOptions cluster;
     private final ShardId shard;
+    private final ShardDescriptor descriptor;
     private final String slot;
     private long confirmed;
     /** Whether there was an entry since; a confirmation is one of the log's own, and needs none. */
@@ -19,9 +22,10 @@ final class SlotPlace {
 
     private long confirmedNanos = System.nanoTime();
 
-    SlotPlace(ClusterOptions cluster, ShardId shard, String slot) {
+    SlotPlace(ClusterOptions cluster, ShardDescriptor descriptor, String slot) {
         this.cluster = cluster;
-        this.shard = shard;
+        this.shard = descriptor.shard();
+        this.descriptor = descriptor;
         this.slot = slot;
     }
 
@@ -51,6 +55,7 @@ final class SlotPlace {
         isNews |= entries > 0;
         long last = next.value() - 1;
         if (isNews && last > confirmed && (atOnce || System.nanoTime() - confirmedNanos >= CONFIRM_NANOS)) {
+            requireSameShard();
             cluster.admin(
                     trouble -> {},
                     admin -> admin.changeSlot(
@@ -59,5 +64,13 @@ final class SlotPlace {
             isNews = false;
             confirmedNanos = System.nanoTime();
         }
+    }
+
+    /** As {@link SameShard#require}. */
+    void requireSameShard() {
+        cluster.admin(trouble -> {}, admin -> {
+            SameShard.require(admin, descriptor);
+            return descriptor;
+        });
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.statemachine.subscribe;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogSlice;
@@ -17,6 +18,7 @@ public final class Subscription {
 
     private final ClusterAdmin publisher;
     private final ShardId shard;
+    private final ShardDescriptor descriptor;
     private final String slot;
     private final Predicate<LogEntry> filter;
     private final Subscriber subscriber;
@@ -36,6 +38,7 @@ public final class Subscription {
             ClusterAdmin publisher, ShardId shard, String slot, Predicate<LogEntry> filter, Subscriber subscriber) {
         this.publisher = publisher;
         this.shard = shard;
+        this.descriptor = publisher.find(shard);
         this.slot = slot;
         this.filter = filter;
         this.subscriber = subscriber;
@@ -70,9 +73,11 @@ public final class Subscription {
      * Delivers what comes next; waits for about a second where nothing does.
      *
      * @return whether there was anything, wanted or not
+     * @throws io.quorate.statemachine.service.AdminException {@code UNKNOWN_SHARD} if the shard was removed
      */
     public boolean deliver() {
         LogSlice slice = publisher.tail(shard, new Lsn(next), WAIT);
+        SameShard.require(publisher, descriptor);
         boolean any = slice.next().value() > next;
         if (any) {
             Lsn upTo = new Lsn(slice.next().value() - 1);
@@ -91,6 +96,7 @@ public final class Subscription {
         long upTo = stored > 0 ? stored : hasNews ? next - 1 : confirmed;
         if (upTo > confirmed) {
             SlotCommand command = new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(upTo), 0);
+            SameShard.require(publisher, descriptor);
             publisher.changeSlot(shard, command);
             confirmed = upTo;
             confirmedNanos = System.nanoTime();

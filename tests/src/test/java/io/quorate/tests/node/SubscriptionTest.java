@@ -2,6 +2,7 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.KvApplication;
@@ -9,6 +10,7 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.subscribe.KvFilter;
 import io.quorate.statemachine.subscribe.KvMirror;
 import io.quorate.statemachine.subscribe.Subscriber;
@@ -20,9 +22,11 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -160,6 +164,44 @@ class SubscriptionTest {
             a.deliver(filter, subscriber, a.put("eu/2", "v"));
 
             assertThat(given).extracting(LogEntry::lsn).containsExactly(wanted, wanted);
+        }
+    }
+
+    private static long sendersOfTheRemoved() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().matches("(ship|archive)-s1/removed-.*"))
+                .count();
+    }
+
+    @Test
+    void slotsGoWithTheirShardAndASubscriberIsGivenNothingOfAnotherOfThatName() throws IOException {
+        try (Side a = new Side("a")) {
+            Map.of("removed-standby", "127.0.0.1:1", "removed-archive", "archive:" + directory.resolve("archive"))
+                    .forEach((slot, target) -> a.admin.changeSlot(
+                            SHARD, new SlotCommand(SlotCommand.Operation.CREATE, slot, Lsn.ZERO, 0, target, false)));
+            List<LogEntry> given = new ArrayList<>();
+            Subscriber subscriber = (entries, upTo) -> given.addAll(entries);
+            Subscription subscription = new Subscription(a.admin, SHARD, SLOT, entry -> true, subscriber);
+            a.put("former", "v");
+            Path kept =
+                    directory.resolve("a/n1/committed/" + a.admin.find(SHARD).groupId());
+            await().atMost(Nodes.PATIENCE).until(() -> sendersOfTheRemoved() == 2 && Files.exists(kept));
+
+            a.admin.removeShard(SHARD);
+
+            assertThatThrownBy(subscription::deliver)
+                    .isInstanceOfSatisfying(
+                            AdminException.class, e -> assertThat(e.error()).isEqualTo("UNKNOWN_SHARD"))
+                    .hasMessageContaining("s1");
+            await().atMost(Nodes.PATIENCE).until(() -> sendersOfTheRemoved() == 0 && !Files.exists(kept));
+
+            a.admin.createShard(SHARD, KvApplication.NAME, List.of(), 1);
+            List.of("1", "2", "3").forEach(value -> a.put("present", value));
+
+            assertThat(a.admin.slots(SHARD).path("slots")).isEmpty();
+            assertThatThrownBy(() -> a.deliver(subscriber, new Lsn(1))).hasMessage("shard s1 has no slot reader");
+            assertThatThrownBy(subscription::deliver).hasMessageContaining("was removed with its slots");
+            assertThat(given).isEmpty();
         }
     }
 }
