@@ -5,6 +5,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.EntryBatch;
+import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
@@ -110,7 +111,7 @@ final class ShardAppends {
         long deadline = System.nanoTime() + timeout.toNanos();
         PendingAppend append =
                 new PendingAppend(record, WriteConcern.MAJORITY, deadline, (at, how) -> outcome.complete(how), 0);
-        enqueue(List.of(append), refusal());
+        enqueue(List.of(append), refusal(record.kind()));
         return outcome;
     }
 
@@ -138,13 +139,18 @@ final class ShardAppends {
 
     /** Why this replica takes no appends now, if it does not. */
     Optional<Rejected> refusal() {
+        return refusal(EntryKind.USER);
+    }
+
+    /** Changes of slots may use the disk's reserve: where a slot has filled the disk, only they make room. */
+    private Optional<Rejected> refusal(EntryKind kind) {
         if (view.open().isEmpty()) {
             return Optional.of(new Rejected(RejectReason.UNAVAILABLE, shard.closed()));
         }
         if (!view.leads() && !batcher.isHeld()) { // held: leadership is just handed over, and soon known whose it is
             return Optional.of(new Rejected(RejectReason.NOT_LEADER, notLeader()));
         }
-        if (node.disk().isFull()) {
+        if (node.disk().isFull() && kind != EntryKind.SLOT) {
             return Optional.of(new Rejected(RejectReason.DISK_FULL, node.disk().message()));
         }
         return shard.health().problem().map(problem -> new Rejected(RejectReason.UNAVAILABLE, problem));

@@ -5,7 +5,6 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.RejectReason;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Entries of the log's own that operators ask for, on the leader. Thread-safe. */
@@ -26,14 +25,11 @@ final class SystemAppends {
      */
     CompletableFuture<AppendOutcome> append(LogRecord record, int featureLevel, String what, Duration timeout) {
         int level = state.facts().versions().featureLevel();
-        Optional<Rejected> refusal = level < featureLevel
-                ? Optional.of(new Rejected(
+        return level < featureLevel
+                ? CompletableFuture.completedFuture(new Rejected(
                         RejectReason.INVALID,
                         "the log is of feature level " + level + ", and " + what + " need " + featureLevel
                                 + "; raise it with 'quorate shards upgrade'"))
-                : appends.refusal();
-        return refusal.isPresent()
-                ? CompletableFuture.completedFuture(refusal.get())
                 : appends.appendInternal(record, timeout);
     }
 }

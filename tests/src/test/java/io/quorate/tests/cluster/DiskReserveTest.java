@@ -10,10 +10,14 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.slot.SlotCommand;
+import io.quorate.wal.slot.SlotCommand.Operation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +43,34 @@ class DiskReserveTest {
                 .join()
                 .value()
                 .utf8();
+    }
+
+    @Test
+    void aSlotThatHasFilledTheDiskCanStillBeAdvancedAndDropped() {
+        AtomicLong reserve = new AtomicLong();
+        try (InProcessCluster cluster = new InProcessCluster(
+                directory, List.of(Ledger::new), config -> config.withDiskReserve(reserve.get()))) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            cluster.leader(shard)
+                    .raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE)
+                    .join();
+            cluster.leader(shard)
+                    .changeSlot(SlotCommand.of(Operation.CREATE, "away"), PATIENCE)
+                    .join();
+            Lsn held = ((Committed) append(cluster.leader(shard), "held")).lsn();
+            cluster.leader(shard).checkpoint(PATIENCE).join();
+            cluster.stop("n1");
+            reserve.set(Long.MAX_VALUE / 2);
+            cluster.start("n1");
+            HostedShard leader = cluster.leader(shard);
+
+            for (SlotCommand freeing : List.of(
+                    new SlotCommand(Operation.CONFIRM, "away", held, 0), SlotCommand.of(Operation.DROP, "away"))) {
+                assertThat(leader.changeSlot(freeing, PATIENCE).join()).isInstanceOf(Committed.class);
+            }
+
+            assertThat(leader.slots()).isEmpty();
+        }
     }
 
     @Test
