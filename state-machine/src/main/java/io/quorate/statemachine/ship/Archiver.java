@@ -56,6 +56,8 @@ final class Archiver implements Runnable, SlotSender {
     private volatile long allFailures;
     private int failures;
     private boolean toldOfStrays;
+    /** Whether an earlier sender of this slot has archived something; looked up once, where the archive is empty. */
+    private Optional<Boolean> begun = Optional.empty();
 
     Archiver(SlotSource source, Function<String, ArchiveStore> stores, Backoff backoff, long seed) {
         this.source = source;
@@ -111,6 +113,10 @@ final class Archiver implements Runnable, SlotSender {
         ShardDescriptor shard = source.shard().descriptor();
         Archive archive = Archive.open(stores.apply(target.place()), shard.shard(), shard.application());
         ArchiveManifest manifest = archive.manifest();
+        if (manifest.version() == 0 && wasBegun()) {
+            throw new StandbyLostException("the archive at " + target.place()
+                    + " is gone: is its file system mounted? To begin a new one, stop" + " archiving and start again");
+        }
         Optional<String> objection =
                 manifest.history().objectionTo(history(), manifest.end()).or(() -> objectionToEnd(manifest));
         if (objection.isPresent()) {
@@ -137,12 +143,20 @@ final class Archiver implements Runnable, SlotSender {
             }
             if (gathered.isEmpty()) { // a hole, behind which a state is
                 next = archive.manifest().end().next();
-                reached(archive.manifest().end(), archive.manifest().end().value());
+                archived = archive.manifest().end().value();
+            }
+            if (mustCopy) {
+                wrote(archived);
             }
             if (!tidy(archive)) {
                 return;
             }
         }
+    }
+
+    private boolean wasBegun() {
+        begun = begun.or(() -> Optional.of(source.wasConfirmed()));
+        return archived > 0 || begun.get();
     }
 
     /** Histories do not tell where a shard was put back to an earlier image of its disks; the time of the last archived entry does. */
@@ -235,15 +249,15 @@ final class Archiver implements Runnable, SlotSender {
                 history().upTo(last.lsn())));
         if (written) {
             evenNanos = gathered.askedNanos;
-            reached(last.lsn(), gathered.worthConfirming);
+            archived = last.lsn().value();
+            wrote(gathered.worthConfirming);
         }
         return written;
     }
 
-    private void reached(Lsn last, long worthConfirming) {
+    private void wrote(long worthConfirming) {
         failures = 0;
         problem = Optional.empty();
-        archived = last.value();
         source.confirm(worthConfirming);
     }
 

@@ -74,6 +74,35 @@ record SlotSource(HostedShard shard, String slot, String target) {
         shard.changeSlot(new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(lsn), 0), PATIENCE);
     }
 
+    /** Whether anything was ever confirmed for the slot. The last entry that says so lies behind its place, and so is kept. */
+    boolean wasConfirmed() {
+        Lsn place = shard.slots().stream()
+                .filter(status -> status.slot().name().equals(slot))
+                .map(status -> status.slot().confirmed())
+                .findAny()
+                .orElseThrow(() -> new StandbyLostException("the slot was dropped"));
+        Lsn end = shard.status().applied();
+        for (Lsn next = place.next(); next.compareTo(end) <= 0; ) {
+            checkLeads();
+            LogSlice slice = read(next, SliceLimits.DEFAULT, PATIENCE)
+                    .orElseThrow(() -> new StandbyLostException("the slot has moved meanwhile"));
+            if (slice.entries().stream().anyMatch(this::confirms)) {
+                return true;
+            }
+            next = slice.next();
+        }
+        return false;
+    }
+
+    private boolean confirms(LogEntry entry) {
+        if (entry.kind() != EntryKind.SLOT) {
+            return false;
+        }
+        SlotCommand command = SlotCommand.decode(entry.payload());
+        return command.operation() == SlotCommand.Operation.CONFIRM
+                && command.slot().equals(slot);
+    }
+
     /** The last entry that is worth a confirmation: for those of slots there would be one for ever. */
     static long worthConfirming(List<LogEntry> entries, long before) {
         return entries.stream()

@@ -13,10 +13,14 @@ import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
@@ -76,10 +80,7 @@ class ArchiverTest {
 
             archiveTo(place, leader);
 
-            await().atMost(PATIENCE).until(() -> shipping.progress(shard, SLOT)
-                    .flatMap(ShipProgress::problem)
-                    .orElse("")
-                    .contains("its entry 1 is another one here"));
+            awaitProblem(shipping, shard, "its entry 1 is another one here");
             assertThat(leader.metrics()
                             .getGauges()
                             .get("quorate.archive.problems;shard=s1;slot=archive")
@@ -100,7 +101,7 @@ class ArchiverTest {
         link(Files.createFile(directory.resolve("nothing")));
     }
 
-    /** In one step: the archiver would make a directory that is missing for a moment. */
+    /** In one step. */
     private Path link(Path target) throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), target);
         return Files.move(link, directory.resolve("mount"), StandardCopyOption.ATOMIC_MOVE);
@@ -150,6 +151,49 @@ class ArchiverTest {
                 assertThat(read(Archive.find(store).orElseThrow())).containsAllEntriesOf(load.acknowledged());
             }
         }
+    }
+
+    @Test
+    void anEmptyMountPointIsNotTakenForANewArchiveAlsoNotByTheNextSender() throws IOException {
+        Path place = mount();
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            HostedShard leader = cluster.leader(shard);
+            archiveTo(place, leader);
+            Lsn created = leader.status().applied();
+            Lsn last;
+            try (Shipping shipping = new Shipping(cluster)) {
+                await("a confirmation")
+                        .atMost(PATIENCE)
+                        .until(() -> leader.status().applied().compareTo(created) > 0);
+                link(Files.createDirectory(directory.resolve("empty")));
+                last = append(leader, "meanwhile");
+                awaitProblem(shipping, shard, "is gone");
+            }
+            try (Shipping shipping = new Shipping(cluster)) {
+                awaitProblem(shipping, shard, "is gone");
+                mount();
+                await().atMost(PATIENCE)
+                        .until(() -> leader.slots().get(0).slot().confirmed().equals(last));
+            }
+            assertThat(read(Archive.find(new DirectoryArchiveStore(place)).orElseThrow()))
+                    .containsEntry(last, "meanwhile");
+        }
+    }
+
+    private static Lsn append(HostedShard leader, String text) {
+        LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
+        return ((Committed)
+                        leader.append(record, WriteConcern.MAJORITY, PATIENCE).join())
+                .lsn();
+    }
+
+    private static void awaitProblem(Shipping shipping, ShardDescriptor shard, String text) {
+        await(text).atMost(PATIENCE).until(() -> shipping.progress(shard, SLOT)
+                .flatMap(ShipProgress::problem)
+                .orElse("")
+                .contains(text));
     }
 
     @Test

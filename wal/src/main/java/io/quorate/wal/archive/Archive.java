@@ -131,6 +131,7 @@ public final class Archive {
                     (int) crc.getValue(),
                     name,
                     objects);
+            requireThere(name, objects);
             return publish(manifest.with(piece, content.history()));
         }
     }
@@ -138,9 +139,11 @@ public final class Archive {
     /** A name that is taken counts only if it is the newest: those of old versions become free again. */
     private boolean publish(ArchiveManifest next) throws IOException {
         String name = manifestName(next.version());
+        requireThere(MANIFESTS, manifest.version() > 0 ? 1 : 0);
         if (store.putIfAbsent(name, next.encode())) {
             List<String> versions = store.list(MANIFESTS);
-            if (versions.get(versions.size() - 1).equals(name)) {
+            boolean elsewhere = versions.size() < Math.min(2, next.version()); // than its predecessor
+            if (!elsewhere && versions.get(versions.size() - 1).equals(name)) {
                 manifest = next;
                 if (next.version() > KEPT_MANIFESTS) {
                     remove(manifestName(next.version() - KEPT_MANIFESTS));
@@ -151,6 +154,13 @@ public final class Archive {
         }
         manifest = newest(store).orElse(manifest);
         return false;
+    }
+
+    /** A mount point without its file system takes what is written, too. */
+    private void requireThere(String prefix, int objects) throws IOException {
+        if (store.list(prefix).size() < objects) {
+            throw new IOException(prefix + " is not in " + store + " any more: is its file system mounted?");
+        }
     }
 
     /** What cannot be removed takes room, and does no harm. */
@@ -214,6 +224,7 @@ public final class Archive {
         if (!store.putIfAbsent(objectName, object)) {
             throw new IOException("object " + objectName + " is there already");
         }
+        requireThere(objectName, 1);
         ArchivePiece first = parts.get(0);
         ArchivePiece last = parts.get(parts.size() - 1);
         ArchivePiece merged = new ArchivePiece(
