@@ -36,8 +36,12 @@ record SegmentView(long firstLsn, SegmentSummary summary, Optional<SegmentIndex>
     private static Visitor upTo(long from, SliceLimits limits, List<LogEntry> entries) {
         long[] bytes = {0};
         return entry -> {
-            if (entry.lsn().value() < from) {
+            if (entries.isEmpty() && entry.lsn().value() < from) {
                 return true;
+            }
+            if (entry.lsn().value() != from + entries.size()) {
+                throw new CorruptFormatException(
+                        "entry " + entry.lsn() + " ends here, and not entry " + (from + entries.size()));
             }
             bytes[0] += entry.payload().length();
             if (bytes[0] > limits.maxBytes() && !entries.isEmpty()) {

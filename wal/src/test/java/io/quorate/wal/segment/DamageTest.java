@@ -53,6 +53,20 @@ class DamageTest {
         }
     }
 
+    @Test
+    void anIntactEntryInThePlaceOfAnotherIsFoundWhenItIsRead() throws IOException {
+        SimulatedDisk disk = written(true);
+        String name = disk.names().get(0);
+        byte[] content = disk.contentOf(name);
+        int length = EntryFrame.lengthAt(Bytes.wrap(content), SegmentFormat.ENTRIES);
+        try (BlockFile file = disk.open(name)) {
+            file.write(content, SegmentFormat.ENTRIES, length, SegmentFormat.ENTRIES + length);
+        }
+        assertThatThrownBy(() -> LogLife.readAll(SegmentedLog.open(disk, LogLife.IDENTITY, LogLife.SMALL)))
+                .isInstanceOf(SegmentDamagedException.class)
+                .hasMessageContaining("not entry 2");
+    }
+
     private static int endOfEntries(SimulatedDisk disk) throws IOException {
         List<SegmentReport> segments = new ArrayList<>();
         LogCheck.run(disk, segments::add);
