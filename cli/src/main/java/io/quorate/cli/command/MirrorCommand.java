@@ -5,6 +5,7 @@ import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.statemachine.subscribe.KvMirror;
+import io.quorate.statemachine.subscribe.SameShard;
 import io.quorate.statemachine.subscribe.Subscription;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -118,6 +119,7 @@ final class MirrorCommand extends OnOneShard implements Runnable {
                         name,
                         Bytes.utf8(prefix));
                 Subscription subscription = new Subscription(admin, shard(), name, entry -> true, mirror);
+                SameShard.require(admin, from); // as before an outage
                 boolean any;
                 do {
                     any = subscription.deliver();
