@@ -68,7 +68,9 @@ class HttpStandbyTest {
             two.found();
             two.createOrders("kv");
             two.atA("kv put orders k1 v1");
-            two.atA("standby attach orders http://127.0.0.1:" + port + " --compress lz4");
+            two.atA("standby attach orders http://127.0.0.1:" + port
+                    + " --compress lz4 --batch-entries 2 --batch-bytes 999 --linger 20ms");
+            assertThat(two.atA("standby list orders --json")).contains("batch=2,999,20");
             two.atA("kv put orders k2 v2");
             two.awaitSentBy(two.a);
 

@@ -50,6 +50,10 @@ public record Batching(int entries, int bytes, Duration linger) {
                 Duration.ofMillis(Long.parseLong(numbers[2])));
     }
 
+    Batching halved() {
+        return new Batching(Math.max(1, entries / 2), Math.max(1, bytes / 2), linger);
+    }
+
     SliceLimits limits() {
         return new SliceLimits(entries, bytes);
     }

@@ -10,6 +10,7 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
@@ -53,6 +54,9 @@ final class StandbyShipper implements Runnable, SlotSender {
     /** Whether the last attempt found the leader of the standby. */
     private boolean greeted;
 
+    /** As the target says, or less where the standby takes no more. */
+    private Batching batching;
+
     private long confirmed;
     private long confirmedNanos;
     /** As {@link SlotSource#worthConfirming}. */
@@ -61,6 +65,7 @@ final class StandbyShipper implements Runnable, SlotSender {
     StandbyShipper(SlotSource source, Function<String, StandbyLink> connect, Backoff backoff, long seed) {
         this.source = source;
         this.target = ShipTarget.parse(source.target());
+        this.batching = target.batching();
         this.connect = connect;
         this.backoff = backoff;
         this.random = new SplittableRandom(seed);
@@ -88,6 +93,9 @@ final class StandbyShipper implements Runnable, SlotSender {
                 next = ship(link, address);
             } catch (StandbyRefusedException e) {
                 next = Optional.empty();
+                if (e.answer().refusal().equals(Optional.of(RejectReason.TOO_LARGE))) {
+                    batching = batching.halved();
+                }
                 refused(e.answer());
                 failed(address, e);
             } catch (StandbyLostException | ReadUnavailableException e) {
@@ -185,7 +193,7 @@ final class StandbyShipper implements Runnable, SlotSender {
         int before = 0;
         while (!closed) {
             source.checkLeads();
-            Optional<LogSlice> slice = source.read(next, target.batching().limits(), IDLE, window::takeAnswersUntil);
+            Optional<LogSlice> slice = source.read(next, batching.limits(), IDLE, window::takeAnswersUntil);
             if (slice.isEmpty()) {
                 next = copyState(window).next();
                 before = 0;
@@ -208,8 +216,8 @@ final class StandbyShipper implements Runnable, SlotSender {
     }
 
     private List<LogEntry> linger(List<LogEntry> beginning, ShipWindow window) {
-        long deadline = System.nanoTime() + target.batching().linger().toNanos();
-        return target.batching().fill(beginning, (last, room) -> {
+        long deadline = System.nanoTime() + batching.linger().toNanos();
+        return batching.fill(beginning, (last, room) -> {
             long left = deadline - System.nanoTime();
             return left <= 0
                     ? List.of()

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -267,6 +268,26 @@ class StandbyFaultsTest {
 
         assertThat(last.missing()).isEmpty();
         assertThat(standby.status().applied()).isGreaterThanOrEqualTo(last.lsn());
+    }
+
+    @Test
+    void batchesThatTheStandbyFindsTooLargeGetSmaller() {
+        BatchLimits small = new BatchLimits(4096, 4096, 100, 4, 1000, 1 << 20);
+        try (InProcessCluster third = new InProcessCluster(
+                directory.resolve("c"),
+                List.of(Ledger::new),
+                config -> config.withRaft(config.raft().withBatches(small)))) {
+            third.leader(third.foundStandby(1, "s1", Ledger.NAME));
+            for (int i = 0; i < 20; i++) {
+                append("x".repeat(1000), PATIENCE);
+            }
+            change(new SlotCommand(
+                    Operation.CREATE, SLOT, Lsn.ZERO, 0, third.peer("n1").address() + " batch=100,16000,0", true));
+            shipping.add(new Shipping(first));
+
+            assertThat(append("last", PATIENCE).missing()).isEmpty();
+            assertThat(metric("failures.total", SLOT)).isPositive();
+        }
     }
 
     @Test
