@@ -44,6 +44,9 @@ final class LogWriter {
     private byte[] pending = new byte[64 << 10];
     private int pendingBytes;
     private byte[] spare = new byte[64 << 10];
+    /** Of the largest of the last writes, fading: the short one at the end of a segment is no end of a load. */
+    private int recentBytes;
+
     private boolean syncPlanned;
     /** Whether somebody waits until nothing is pending: others append nothing meanwhile. */
     private boolean barred;
@@ -252,7 +255,8 @@ final class LogWriter {
             }
         } finally {
             lock.lock();
-            int worthKeeping = Math.max(KEPT_BYTES, 2 * Math.min(length, MOST_PENDING_BYTES));
+            recentBytes = Math.max(Math.min(length, MOST_PENDING_BYTES), recentBytes / 4 * 3);
+            int worthKeeping = Math.max(KEPT_BYTES, 2 * recentBytes);
             spare = entries.length <= worthKeeping ? entries : new byte[KEPT_BYTES];
         }
     }

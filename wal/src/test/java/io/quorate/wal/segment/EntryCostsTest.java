@@ -32,7 +32,7 @@ class EntryCostsTest {
                     result.getSecondaryResults().get("gc.alloc.rate.norm").getScore();
             double most = result.getPrimaryResult().getLabel().startsWith("encode")
                     ? 400
-                    : 160; // what is encoded has 288 and 320
+                    : 80; // what is encoded has 288 and 320, an entry 64
             assertThat(bytes).as(result.getPrimaryResult().getLabel()).isLessThan(most);
         }
     }
