@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.topology.ShardDescriptor;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -31,9 +32,9 @@ public final class ClusterObjects implements AutoCloseable {
         this.calls = calls;
         this.shard = shard;
         JsonNode leader = calls.leader(shard, calls.deadline());
-        this.group = DescriptorJson.readDescriptor(leader.path("descriptor")).groupId();
+        ShardDescriptor descriptor = DescriptorJson.readDescriptor(leader.path("descriptor")); this.group = descriptor.groupId();
         Map<NodeId, ChunkHost> hosts = ChunkHosts.ask(calls);
-        this.nodes = new GrpcChunkNodes(() -> hosts, tls);
+        this.nodes = new GrpcChunkNodes(descriptor::cluster, () -> hosts, tls);
     }
 
     /** The objects, to be written and read. */

@@ -149,7 +149,8 @@ public final class QuorateNode implements AutoCloseable {
         this.opening = opening;
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
         this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
-        this.chunkNodes = new GrpcChunkNodes(new ChunkHosts(config.address(), config.tls()), config.tls());
+        this.chunkNodes = new GrpcChunkNodes(
+                () -> identity().cluster().orElseThrow(), new ChunkHosts(config.address(), config.tls()), config.tls());
         this.keeper = new StripeKeeper(chunkNodes, this::shards, this::sweepChunks);
         this.operations = new NodeOperations(new Self(), config.applications());
         this.nodes = new AdminClient(config.tls());
@@ -239,12 +240,9 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private GrpcServices.Customizer services(ClusterId cluster, RatisShardHost shards) {
-        ClientService clients = new ClientService(
-                new ServedNode(cluster, identity().peer()),
-                shards,
-                ShardLocator.neighbours(shards),
-                StreamLimits.DEFAULT);
-        return new QuorateServices(clients, new ShipService(shards), new ChunkService(chunks), operations);
+        ServedNode self = new ServedNode(cluster, identity().peer());
+        ClientService clients = new ClientService(self, shards, ShardLocator.neighbours(shards), StreamLimits.DEFAULT);
+        return new QuorateServices(clients, new ShipService(shards), new ChunkService(self, chunks), operations);
     }
 
     /** Becomes part of a cluster: durably first, then in this process. A repetition is a no-op. */
@@ -293,7 +291,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     /** Chunks of shards that are no more; on the metadata shard's leader. */
-    private void sweepChunks() {
+    void sweepChunks() {
         try {
             host().flatMap(shards -> shards.find(MetadataShard.ID))
                     .filter(shard -> shard.status().leads())

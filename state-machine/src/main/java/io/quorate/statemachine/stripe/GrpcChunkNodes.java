@@ -2,9 +2,11 @@ package io.quorate.statemachine.stripe;
 
 import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.ChunkService;
 import io.quorate.statemachine.service.ConnectionProblem;
 import io.quorate.statemachine.service.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
@@ -36,11 +38,16 @@ public final class GrpcChunkNodes implements ChunkNodes, AutoCloseable {
     private static final long OTHERWISE_SECONDS = 5;
     private static final long PAUSE_MILLIS = 20;
 
+    private final Supplier<ClusterId> cluster;
     private final Supplier<Map<NodeId, ChunkHost>> hosts;
     private final NodeChannels channels;
 
-    /** @param hosts all nodes that may hold chunks, now */
-    public GrpcChunkNodes(Supplier<Map<NodeId, ChunkHost>> hosts, Optional<TlsFiles> tls) {
+    /**
+     * @param cluster that of the caller, not that of whoever answers at some address; asked for with each call
+     * @param hosts all nodes that may hold chunks, now
+     */
+    public GrpcChunkNodes(Supplier<ClusterId> cluster, Supplier<Map<NodeId, ChunkHost>> hosts, Optional<TlsFiles> tls) {
+        this.cluster = cluster;
         this.hosts = hosts;
         this.channels = new NodeChannels(tls);
     }
@@ -69,19 +76,22 @@ public final class GrpcChunkNodes implements ChunkNodes, AutoCloseable {
         long seconds = readsAll
                 ? READ_ALL_SECONDS + request.number() * request.file().chunkBytes() / READ_BYTES_PER_SECOND
                 : OTHERWISE_SECONDS;
-        new Attempt(host.address(), request, System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds), answer).start();
+        new Attempt(node, host.address(), request, System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds), answer)
+                .start();
         return answer;
     }
 
     /** One try of a call; a node that is busy is tried again until the deadline. */
     private final class Attempt extends ClientCall.Listener<WireMessage> {
+        private final NodeId node;
         private final String address;
         private final ChunkRequest request;
         private final long deadline;
         private final CompletableFuture<Bytes> answer;
         private boolean reached;
 
-        Attempt(String address, ChunkRequest request, long deadline, CompletableFuture<Bytes> answer) {
+        Attempt(NodeId node, String address, ChunkRequest request, long deadline, CompletableFuture<Bytes> answer) {
+            this.node = node;
             this.address = address;
             this.request = request;
             this.deadline = deadline;
@@ -93,7 +103,7 @@ public final class GrpcChunkNodes implements ChunkNodes, AutoCloseable {
                     .newCall(
                             QuorateMethods.CHUNKS,
                             CallOptions.DEFAULT.withDeadlineAfter(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
-            call.start(this, new Metadata());
+            call.start(this, ChunkService.meantFor(cluster.get(), node));
             call.request(2);
             call.sendMessage(WireMessage.of(List.of(request.encodeHeader(), request.frame())));
             call.halfClose();
@@ -111,7 +121,7 @@ public final class GrpcChunkNodes implements ChunkNodes, AutoCloseable {
             } catch (ChunkException e) {
                 if (e.problem() == Problem.BUSY && deadline - System.nanoTime() > 0) {
                     CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-                            .execute(() -> new Attempt(address, request, deadline, answer).start());
+                            .execute(() -> new Attempt(node, address, request, deadline, answer).start());
                 } else {
                     answer.completeExceptionally(e);
                 }

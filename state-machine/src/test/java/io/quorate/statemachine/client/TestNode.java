@@ -64,11 +64,11 @@ final class TestNode implements ShardDirectory, AutoCloseable {
 
     TestNode start() {
         int port = Integer.parseInt(peer.address().substring(peer.address().indexOf(':') + 1));
-        ClientService clients = new ClientService(
-                new ServedNode(SharedLog.CLUSTER, peer.id()), this, ShardLocator.neighbours(this), limits);
+        ServedNode self = new ServedNode(SharedLog.CLUSTER, peer.id());
+        ClientService clients = new ClientService(self, this, ShardLocator.neighbours(this), limits);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
                 .maxInboundMessageSize(limits.maxMessageBytes());
-        new QuorateServices(clients, new ShipService(this), new ChunkService(NO_CHUNKS), admin)
+        new QuorateServices(clients, new ShipService(this), new ChunkService(self, NO_CHUNKS), admin)
                 .customize(builder, EnumSet.allOf(GrpcServices.Type.class));
         try {
             server = Optional.of(builder.build().start());

@@ -30,7 +30,7 @@ class QuorateNodeTest {
     private final CountDownLatch begun = new CountDownLatch(1);
     private final CountDownLatch mayOpen = new CountDownLatch(1);
 
-    private static int freePort() throws IOException {
+    static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }

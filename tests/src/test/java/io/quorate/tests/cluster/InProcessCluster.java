@@ -156,15 +156,12 @@ public final class InProcessCluster implements AutoCloseable {
     }
 
     private GrpcServices.Customizer services(String node, RatisShardHost shards) {
-        ClientService clients = new ClientService(
-                new ServedNode(cluster, peers.get(node).id()),
-                shards,
-                ShardLocator.neighbours(shards),
-                StreamLimits.DEFAULT);
+        ServedNode self = new ServedNode(cluster, peers.get(node).id());
+        ClientService clients = new ClientService(self, shards, ShardLocator.neighbours(shards), StreamLimits.DEFAULT);
         QuorateServices services = new QuorateServices(
                 clients,
                 new ShipService(shards),
-                new ChunkService(new NodeChunks(directory(node).resolve("chunks"), 0)),
+                new ChunkService(self, new NodeChunks(directory(node).resolve("chunks"), 0)),
                 (operation, json, principal) -> CompletableFuture.failedFuture(
                         new AdminException("UNKNOWN_OPERATION", "no operators here: " + operation)));
         return (builder, types) -> {
