@@ -305,7 +305,9 @@ final class StandbyCommand extends CommandGroup {
                 "Lets a primary take no more writes, so that its standby can take its place without a loss; in the primary's cluster.",
                 "",
                 "The standby still gets what it lacks. Wait until 'quorate standby list' says that it is 0 entries behind, promote it, and"
-                        + " attach this shard to it, which goes on as its standby. To go back, promote this shard."
+                        + " attach this shard to it, which goes on as its standby. To go back, promote this shard.",
+                "",
+                "Refused while the shard has striped files ('quorate raid'), since no standby gets them: save and delete them first."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",

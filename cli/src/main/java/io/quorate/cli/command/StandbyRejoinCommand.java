@@ -1,6 +1,7 @@
 package io.quorate.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.LogEntry;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Option;
             "Saves these entries to a file first, a JSON object a line, and says how many there are: they were acknowledged, perhaps, and are"
                     + " lost to the shard. Then removes the shard and creates it again as a standby. Attach it to its new primary.",
             "",
-            "A former primary without such entries needs none of this: attach it."
+            "A former primary without such entries, and without striped files, needs none of this: attach it."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -48,6 +49,11 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
     @Option(names = "--yes", description = "Do not ask whether the shard may be made anew.")
     private boolean confirmed;
 
+    @Option(
+            names = "--drop-files",
+            description = "Give up the shard's striped files, which its successor does not have.")
+    private boolean dropFiles;
+
     @Override
     public void run() {
         JsonNode leader = cluster().admin(output()::progress, admin -> admin.leader(shard()));
@@ -61,7 +67,8 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
                                     : "a primary"));
         }
         long fork = leader.path("fork").asLong();
-        if (last <= fork) {
+        List<String> files = filesToDrop();
+        if (last <= fork && files.isEmpty()) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
                     "shard " + shard() + " has nothing that its successor lacks: attach it there, and it follows");
@@ -82,6 +89,22 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
                         Map.of("shard", shard().value(), "fork", fork, "saved", saved, "file", file.toString()),
                         "shard " + shard() + " is a standby that waits for its primary; " + Amount.entries(saved)
                                 + " behind entry " + fork + " are in " + file);
+    }
+
+    /** Refuses with all names: no other command lists those of a standby. */
+    private List<String> filesToDrop() {
+        List<String> files = cluster().admin(output()::progress, admin -> {
+            try (ClusterObjects objects = admin.objects(shard())) {
+                return objects.files();
+            }
+        });
+        if (!files.isEmpty() && !dropFiles) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "shard " + shard() + " has striped files that its successor lacks: " + String.join(", ", files)
+                            + ". Save them ('quorate raid get'), and repeat this with --drop-files");
+        }
+        return files;
     }
 
     /** Durably, before anything is removed. */

@@ -54,7 +54,22 @@ class RaidCommandsTest {
         cluster.assertFails(code, message, ("raid " + command).split(" "));
     }
 
-    private static void assertReadable() throws IOException {
+    private static String done(String command) {
+CommandRun run = cluster.run(command.split(" "));
+assertThat(run.status()).as("%s: %s", command, run).isZero();
+return run.out();
+}
+
+private static void refused(String message, String command) throws IOException {
+cluster.assertFails(ExitCode.REFUSED, message, command.split(" "));
+}
+
+/** The command that applies a topology. */
+private static String applying(String topology) throws IOException {
+return "topology apply --yes " + Files.writeString(directory.resolve("topology.yaml"), topology);
+}
+
+private static void assertReadable() throws IOException {
         json(ExitCode.OK, "get orders a/b --save " + output);
         assertThat(output).hasSameBinaryContentAs(input);
     }
@@ -129,7 +144,8 @@ class RaidCommandsTest {
         assertThat(json(ExitCode.OK, "collect orders").path("freedBytes").asLong())
                 .as("what n3 had is of no use any more")
                 .isGreaterThan(1_500_000);
-        cluster.assertFails(
+        done("standby create copy --nodes n1"); // which is asked for its chunks, too
+cluster.assertFails(
                 ExitCode.REFUSED, "holds chunks of striped files of orders", "nodes", "remove", "n4", "--yes");
     }
 
@@ -188,4 +204,37 @@ class RaidCommandsTest {
         }
         assertThat(output).hasSameBinaryContentAs(input);
     }
+
+@Test
+@Order(8)
+void aShardWithFilesIsNotDemoted() throws IOException {
+json(ExitCode.OK, "put events kept " + input + " --redundancy raid1:2");
+refused("kept. Save them ('quorate raid get'), delete them", "standby demote events --yes");
+json(ExitCode.OK, "delete events kept --yes");
+done("standby demote events --yes");
+}
+
+@Test
+@Order(9)
+void aPrimaryWhosePlaceWasTakenKeepsItsFilesUntilTheyAreGivenUp() throws IOException {
+String here = cluster.nodes().address(1);
+done(applying("{shards: {old: {voters: [n1]}}, routes: {keys: {hash: [old]}}}"));
+json(ExitCode.OK, "put old kept " + input + " --redundancy raid1:2");
+done("standby attach old " + here + " --as copy");
+TwoClusters.awaitAll("standby list old --server " + here);
+done("standby promote copy --yes");
+await("it has heard of its successor").atMost(TwoClusters.PATIENCE).until(() -> cluster.nodes().replicas("old").get(0).shipping().standing().standby());
+
+refused("kept. Save them", applying("routes: {keys: {hash: [copy]}}"));
+done("standby attach copy " + here + " --as old");
+await().atMost(TwoClusters.PATIENCE).until(() -> done("standby list copy").contains("kept. Save them"));
+String rejoin = "standby rejoin old --yes --save " + directory.resolve("entries");
+refused("kept. Save them", rejoin);
+Files.delete(output);
+json(ExitCode.OK, "get old kept --save " + output);
+assertThat(output).hasSameBinaryContentAs(input);
+
+done(rejoin + " --drop-files");
+fails(ExitCode.NOT_FOUND, "no striped file", "get old kept --save " + output);
+}
 }

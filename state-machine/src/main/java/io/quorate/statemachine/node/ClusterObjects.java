@@ -1,5 +1,7 @@
 package io.quorate.statemachine.node;
 
+import java.util.List;
+import io.quorate.wal.stripe.UserFiles;
 import io.quorate.topology.ShardDescriptor;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -42,7 +44,12 @@ public final class ClusterObjects implements AutoCloseable {
         return new StripedStore(new Log(), nodes);
     }
 
-    private ObjectNode arguments() {
+    /** Names of the files that users have put; also those that a standby has from its time as a primary. */
+public List<String> files() {
+return UserFiles.of(ObjectOperations.read(calls.onLeader(shard, "objects.list", arguments().put("orStandby", true), calls.deadline())));
+}
+
+private ObjectNode arguments() {
         return ClusterCalls.none().put("shard", shard.value()).put("group", group.toString());
     }
 
@@ -59,7 +66,7 @@ public final class ClusterObjects implements AutoCloseable {
 
         @Override
         public Optional<StripedObject> find(String name) throws IOException {
-            return ObjectOperations.read(call("objects.list", arguments().put("name", name)))
+            return ObjectOperations.read(call("objects.list", arguments().put("name", name).put("orStandby", true)))
                     .find(name);
         }
 

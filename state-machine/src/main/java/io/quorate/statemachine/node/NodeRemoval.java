@@ -85,7 +85,8 @@ final class NodeRemoval {
             if (shard.state() == ShardRecord.State.ACTIVE) {
                 ObjectNode arguments = ClusterCalls.none()
                         .put("shard", shard.descriptor().shard().value())
-                        .put("group", shard.descriptor().groupId().toString());
+                        .put("group", shard.descriptor().groupId().toString())
+                        .put("orStandby", true);
                 JsonNode objects = calls.onLeader(shard.descriptor().shard(), "objects.list", arguments, deadline);
                 if (ObjectOperations.read(objects).published().stream()
                         .anyMatch(object -> object.nodes().contains(node))) {

@@ -26,11 +26,17 @@ final class ObjectOperations {
 
     private ObjectOperations() {}
 
-    /** Everything that was committed before is in it: {@code {shard, group, name?}}; with a name that one alone, if it is published. */
+    /**
+     * Everything that was committed before is in it: {@code {shard, group, name?, orStandby?}}; with a name that one alone, if it is published. A
+     * standby answers only with {@code orStandby}: it may have been promoted without this replica's knowledge, so no chunk may be removed by its word.
+     */
     static JsonNode list(HostedShard shard, JsonNode arguments, Duration timeout) {
         checkGroup(shard, arguments);
         try {
-            shard.readBarrier(ReadConsistency.LINEARIZABLE, timeout).join();
+            if (!arguments.path("orStandby").asBoolean()
+                    || !shard.shipping().standing().standby()) {
+                shard.readBarrier(ReadConsistency.LINEARIZABLE, timeout).join();
+            }
         } catch (CompletionException e) {
             throw new AdminException("NOT_LEADER", e.getCause().getMessage(), e);
         }

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.stripe.UserFiles;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
@@ -36,7 +38,7 @@ final class StandbyOperations {
 
     /**
      * {@code {shard, successor?, forGood?}}, with the history of who took its place: it takes no more appends, or never again; what follows it
-     * gets the rest. Refused if the successor's log does not go on where this one was.
+     * gets the rest. Refused if the successor's log does not go on where this one was, or striped files would be left behind.
      */
     static JsonNode demote(HostedShard shard, JsonNode arguments, Duration timeout) {
         VersionOperations.checkLeads(shard);
@@ -44,6 +46,7 @@ final class StandbyOperations {
                         arguments.path("successor").textValue())
                 .map(text -> DescriptorJson.parse(
                         () -> LogHistory.decode(Bytes.wrap(Base64.getDecoder().decode(text)))));
+        checkHasNoFiles(shard);
         boolean forGood = successor.isPresent() && arguments.path("forGood").asBoolean();
         AppendOutcome outcome = (forGood
                         ? shard.shipping().succeed(successor.get(), timeout)
@@ -51,6 +54,16 @@ final class StandbyOperations {
                 .join();
         long lsn = VersionOperations.committed(outcome, "the shard became a standby");
         return write(shard).put("lsn", lsn);
+    }
+
+    /** One that is published just behind this look is not lost either: a standby that has files follows nobody, and is not split. */
+    private static void checkHasNoFiles(HostedShard shard) {
+        UserFiles.warning(UserFiles.of(shard.objects())).ifPresent(warning -> {
+            String then = shard.shipping().standing().standby()
+                    ? "; docs/standby.md says how to go on with a standby that has files"
+                    : ", delete them ('quorate raid delete'), and put them where the writes go afterwards";
+            throw new AdminException("HAS_FILES", "shard " + shard.descriptor().shard() + " " + warning + then);
+        });
     }
 
     /** How a shard stands to others. */

@@ -27,6 +27,7 @@ import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.ship.ShippedState;
+import io.quorate.wal.stripe.UserFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -118,12 +119,25 @@ final class LogShipping implements ShardShipping {
                 : appends.appendInternal(request.record(), timeout).thenApply(this::answer);
     }
 
+    /** The first entry that a former primary follows ends its striped objects. */
+    private Optional<Rejected> objectionOfFiles() {
+        return UserFiles.warning(UserFiles.of(state.facts().objects()))
+                .map(warning -> new Rejected(
+                        RejectReason.INVALID,
+                        "standby " + shard.descriptor().shard() + " " + warning
+                                + " in its cluster, and make it anew there ('quorate standby rejoin --drop-files')"));
+    }
+
     /** What is not refused here is logged, and all replicas stop at what they cannot read. */
     private Optional<Rejected> objectionTo(LogRecord record) {
         if (!standing().standby()) {
             return Optional.of(new Rejected(
                     RejectReason.OTHER_HISTORY,
                     "shard " + shard.descriptor().shard() + " is no standby: it takes appends of its own"));
+        }
+        Optional<Rejected> files = objectionOfFiles();
+        if (files.isPresent()) {
+            return files;
         }
         try {
             if (record.kind() == EntryKind.SHIPPED) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StripedObjectsTest {
@@ -151,6 +152,18 @@ class StripedObjectsTest {
         objects.end();
         assertThat(objects.drainChanges().keySet()).containsExactlyInAnyOrder("a", "");
         assertThat(objects.list()).isEqualTo(StripedObjects.Listing.EMPTY);
+    }
+
+    @Test
+    void filesOfUsersAreAllButTheLogAndTheFirstOfThemAreNamed() {
+        List<NodeId> nodes = IntStream.range(0, FORM.redundancy().width())
+                .mapToObj(n -> new NodeId("n" + n))
+                .toList();
+        List<StripedObject> all = Stream.of("a b c d e f g h i j k log/1".split(" "))
+                .map(name -> StripedObject.begun(name, new Lsn(1), FORM, nodes))
+                .toList();
+        List<String> files = UserFiles.of(new StripedObjects.Listing(all, List.of(), Optional.empty()));
+        assertThat(UserFiles.warning(files).orElseThrow()).contains(": a, b,", "j and 1 more.");
     }
 
     @Test
