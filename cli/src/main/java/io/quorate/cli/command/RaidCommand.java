@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
                     + " redundancy allows; 'quorate raid rebuild' writes lost chunks anew.",
             "",
             "Redundancy: raid0:K (none), raid1:COPIES, raid10:KxCOPIES, raid5:K+1, raid6:K+2, rs:K+M. K+M nodes are needed, and any M may"
-                    + " be lost."
+                    + " be lost, as long as the shard and the metadata shard keep a majority of their voters."
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",

@@ -119,7 +119,7 @@ final class TopologyCommand extends CommandGroup {
         public void run() {
             Topology topology = TopologyFile.read(file).topology();
             List<String> weaknesses = new ArrayList<>();
-            topology.shards().forEach((shard, form) -> Weaknesses.of(form, topology.zones())
+            topology.shards().forEach((shard, form) -> Weaknesses.of(form, topology)
                     .forEach(line -> weaknesses.add("shard " + shard + ": " + line)));
             output.print(
                     Map.of("valid", true, "weaknesses", weaknesses),

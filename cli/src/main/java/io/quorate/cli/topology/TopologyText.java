@@ -34,7 +34,7 @@ public final class TopologyText {
         section(text, "shards", topology.shards().keySet());
         topology.shards().forEach((shard, form) -> {
             text.append("  ").append(word(shard)).append(":\n");
-            Weaknesses.of(form, topology.zones())
+            Weaknesses.of(form, topology)
                     .forEach(line -> text.append("    # ").append(line).append('\n'));
             shard(text, form);
         });

@@ -1,22 +1,91 @@
 package io.quorate.topology.plan;
 
 import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
 import io.quorate.topology.Zones;
+import io.quorate.topology.layout.Redundancy;
 import io.quorate.topology.plan.Topology.Shard;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** What a shard would not survive, though more nodes or other places for them would help. Pure. */
 public final class Weaknesses {
+    private static final ShardId METADATA = new ShardId("meta");
+
     private Weaknesses() {}
 
-    /** One line for each; none where the cluster chooses the nodes. */
-    public static List<String> of(Shard shard, Map<NodeId, String> zones) {
+    /** Those of its voters and those of its stripes, as far as the topology names nodes and the metadata shard. */
+    public static List<String> of(Shard shard, Topology topology) {
+        Map<NodeId, String> zones = topology.zones();
+        List<String> found = new ArrayList<>(of(shard, zones));
+        shard.redundancy().ifPresent(redundancy -> {
+            tooFewVoters("its", shard, redundancy).ifPresent(found::add);
+            Optional.ofNullable(topology.shards().get(METADATA))
+                    .flatMap(metadata -> tooFewVoters("the metadata shard's", metadata, redundancy))
+                    .ifPresent(found::add);
+            if (zones.size() >= redundancy.width()) {
+                found.addAll(crowded("zone", redundancy, zones, zones::get));
+                found.addAll(crowded("datacentre", redundancy, zones, node -> Zones.datacentreOf(zones.get(node))));
+            }
+        });
+        return found;
+    }
+
+    /** Chunks are of no use without the logs that say where they lie. */
+    private static Optional<String> tooFewVoters(String whose, Shard shard, Redundancy redundancy) {
+        int losses = redundancy.failuresSurvived();
+        int needed = 2 * losses + 1;
+        return shard.voters() >= needed
+                ? Optional.empty()
+                : Optional.of(redundancy + " survives the loss of " + losses + ", " + whose + " voters of "
+                        + (shard.voters() - 1) / 2 + ": " + needed + " voters are needed");
+    }
+
+    /** Where so many chunks of a stripe may come to lie that the others do not give it back. */
+    private static List<String> crowded(
+            String kind, Redundancy redundancy, Map<NodeId, String> zones, Function<NodeId, String> place) {
+        List<String> found = new ArrayList<>();
+        for (String name : new TreeSet<>(zones.keySet().stream().map(place).toList())) {
+            Set<Integer> left = chunksOutside(node -> place.apply(node).equals(name), redundancy, zones);
+            if (!name.isEmpty() && !redundancy.isRecoverable(left)) {
+                found.add(kind + " " + name + " must not be lost: " + (redundancy.width() - left.size()) + " of "
+                        + redundancy.width() + " chunks of " + redundancy + " may be in it");
+            }
+        }
+        return found;
+    }
+
+    /** Spreads a stripe as writers do; where the load of nodes would decide, those inside are taken. */
+    private static Set<Integer> chunksOutside(
+            Predicate<NodeId> inside, Redundancy redundancy, Map<NodeId, String> zones) {
+        List<NodeId> taken = new ArrayList<>();
+        Set<Integer> outside = new TreeSet<>();
+        for (int chunk = 0; chunk < redundancy.width(); chunk++) {
+            List<NodeId> copies = taken.subList(chunk - chunk % redundancy.copies(), chunk);
+            NodeId next = zones.keySet().stream()
+                    .filter(node -> !taken.contains(node))
+                    .min(Zones.<NodeId>apartFrom(copies.isEmpty() ? taken : copies, zones::get)
+                            .thenComparing(node -> !inside.test(node)))
+                    .orElseThrow();
+            taken.add(next);
+            if (!inside.test(next)) {
+                outside.add(chunk);
+            }
+        }
+        return outside;
+    }
+
+    /** Of its voters, one line for each; none where the cluster chooses the nodes. */
+    static List<String> of(Shard shard, Map<NodeId, String> zones) {
         List<NodeId> voters = Plan.voters(shard);
         List<String> found = new ArrayList<>();
         if (voters.isEmpty()) {

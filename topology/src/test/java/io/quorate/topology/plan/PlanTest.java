@@ -134,4 +134,43 @@ class PlanTest {
                         "datacentre east must not be lost: 2 of 4 voters are in it",
                         "datacentre west must not be lost: 2 of 4 voters are in it");
     }
+
+    private static Shard striped(int voters, String redundancy) {
+        return new Shard(KV, false, voters, Map.of(), Optional.of(Redundancy.parse(redundancy)));
+    }
+
+    private static Topology inZones(String... zones) {
+        Map<NodeId, String> nodes = new TreeMap<>();
+        for (String zone : zones) {
+            nodes.put(node(nodes.size() + 1), zone);
+        }
+        return new Topology(nodes, Map.of(), Map.of());
+    }
+
+    @Test
+    void votersThatSurviveLessThanTheStripesAreSaid() {
+        Topology cluster = new Topology(Map.of(), Map.of(new ShardId("meta"), shard(1, 2, 3)), Map.of());
+        assertThat(Weaknesses.of(striped(4, "raid6:4+2"), cluster))
+                .containsExactly(
+                        "raid6:4+2 survives the loss of 2, its voters of 1: 5 voters are needed",
+                        "raid6:4+2 survives the loss of 2, the metadata shard's voters of 1: 5 voters are needed");
+        assertThat(Weaknesses.of(striped(3, "raid5:4+1"), cluster)).isEmpty();
+    }
+
+    @Test
+    void aPlaceWithMoreChunksThanMayBeLostIsSaid() {
+        Shard wide = striped(5, "raid6:4+2");
+        assertThat(Weaknesses.of(wide, inZones("a", "a", "a", "b", "b", "c")))
+                .containsExactly("zone a must not be lost: 3 of 6 chunks of raid6:4+2 may be in it");
+        assertThat(Weaknesses.of(wide, inZones("a", "a", "a", "b", "b", "c", "c")))
+                .isEmpty();
+        assertThat(Weaknesses.of(wide, inZones("", "", "", "", "", ""))).isEmpty();
+        assertThat(Weaknesses.of(striped(3, "raid10:2x2"), inZones("a", "a", "b", "b")))
+                .as("copies lie apart")
+                .isEmpty();
+        assertThat(Weaknesses.of(striped(3, "raid5:2+1"), inZones("x/a", "x/b", "y/a", "y/b")))
+                .containsExactly(
+                        "datacentre x must not be lost: 2 of 3 chunks of raid5:2+1 may be in it",
+                        "datacentre y must not be lost: 2 of 3 chunks of raid5:2+1 may be in it");
+    }
 }
