@@ -1,5 +1,11 @@
 package io.quorate.cli.command;
 
+import io.quorate.topology.layout.Redundancy;
+import io.quorate.wal.stripe.StripeForm;
+import io.quorate.wal.stripe.TierPolicy;
+import io.quorate.topology.ShardId;
+import io.quorate.statemachine.node.ClusterObjects;
+import io.quorate.statemachine.node.ClusterAdmin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -204,6 +210,33 @@ cluster.assertFails(
         }
         assertThat(output).hasSameBinaryContentAs(input);
     }
+
+@Test
+@Order(7)
+void aPolicyForMoreNodesThanThereAreIsRefused() throws IOException {
+refused("raid5:4+1 needs 5 nodes, and the cluster has 4", "raid tier events --redundancy raid5:4+1");
+done("raid tier events --redundancy raid5:3+1");
+}
+
+@Test
+@Order(7)
+void aTopologyChangesNothingOfAPolicyButItsRedundancy() throws IOException {
+done("raid tier events --redundancy raid1:2 --copies 1GiB --chunk 64KiB");
+done(applying("shards: {events: {voters: 3, redundancy: 'raid5:2+1'}}"));
+try (ClusterAdmin admin = ClusterAdmin.of(cluster.nodes().address(1)); ClusterObjects objects = admin.objects(new ShardId("events"))) {
+assertThat(objects.store().survey().objects().tiering()).contains(new TierPolicy(new StripeForm(Redundancy.parse("raid5:2+1"), 64 << 10), 1L << 30));
+}
+}
+
+@Test
+@Order(7)
+void aTopologyFromBeforeAPolicyDoesNotUndoIt() throws IOException {
+done("raid tier events --redundancy raid1:3");
+String stale = await().atMost(TwoClusters.PATIENCE).until(() -> done("topology show"), shown -> shown.contains("redundancy: raid1:3"));
+assertThat(stale).contains("# raid1:3 survives the loss of 2, the metadata shard's voters of 1");
+done("raid tier events --off");
+refused("has changed since the file was made", applying(stale));
+}
 
 @Test
 @Order(8)

@@ -1,8 +1,5 @@
 package io.quorate.statemachine.node;
 
-import java.util.List;
-import io.quorate.wal.stripe.UserFiles;
-import io.quorate.topology.ShardDescriptor;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -10,15 +7,21 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.stripe.ChunkHost;
 import io.quorate.statemachine.stripe.GrpcChunkNodes;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.stripe.StripeCommand;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.StripedObjects.Listing;
+import io.quorate.wal.stripe.TierPolicy;
+import io.quorate.wal.stripe.UserFiles;
 import io.quorate.wal.stripe.store.ObjectLog;
 import io.quorate.wal.stripe.store.RefusedException;
 import io.quorate.wal.stripe.store.StripedStore;
+import io.quorate.wal.stripe.store.TooFewNodesException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -34,7 +37,8 @@ public final class ClusterObjects implements AutoCloseable {
         this.calls = calls;
         this.shard = shard;
         JsonNode leader = calls.leader(shard, calls.deadline());
-        ShardDescriptor descriptor = DescriptorJson.readDescriptor(leader.path("descriptor")); this.group = descriptor.groupId();
+        ShardDescriptor descriptor = DescriptorJson.readDescriptor(leader.path("descriptor"));
+        this.group = descriptor.groupId();
         Map<NodeId, ChunkHost> hosts = ChunkHosts.ask(calls);
         this.nodes = new GrpcChunkNodes(descriptor::cluster, () -> hosts, tls);
     }
@@ -45,11 +49,17 @@ public final class ClusterObjects implements AutoCloseable {
     }
 
     /** Names of the files that users have put; also those that a standby has from its time as a primary. */
-public List<String> files() {
-return UserFiles.of(ObjectOperations.read(calls.onLeader(shard, "objects.list", arguments().put("orStandby", true), calls.deadline())));
-}
+    public List<String> files() {
+        return UserFiles.of(ObjectOperations.read(
+                calls.onLeader(shard, "objects.list", arguments().put("orStandby", true), calls.deadline())));
+    }
 
-private ObjectNode arguments() {
+    /** When old log moves to stripes, now. */
+    Optional<TierPolicy> tiering() throws IOException {
+        return new Log().objects().tiering();
+    }
+
+    private ObjectNode arguments() {
         return ClusterCalls.none().put("shard", shard.value()).put("group", group.toString());
     }
 
@@ -66,12 +76,36 @@ private ObjectNode arguments() {
 
         @Override
         public Optional<StripedObject> find(String name) throws IOException {
-            return ObjectOperations.read(call("objects.list", arguments().put("name", name).put("orStandby", true)))
+            return ObjectOperations.read(
+                            call("objects.list", arguments().put("name", name).put("orStandby", true)))
                     .find(name);
         }
 
         @Override
         public Lsn change(StripeCommand command) throws IOException {
+            return command instanceof StripeCommand.Tier tier ? tier(tier) : commit(command);
+        }
+
+        /** The policy is a part of the topology, whose version grows behind it: no file that shows the old policy has the new version. */
+        private Lsn tier(StripeCommand.Tier tier) throws IOException {
+            Optional<Redundancy> tooWide = tier.policy()
+                    .map(policy -> policy.form().redundancy())
+                    .filter(redundancy -> redundancy.width() > nodes.all().size());
+            if (tooWide.isPresent()) {
+                throw new TooFewNodesException(
+                        tooWide.get() + " needs " + tooWide.get().width() + " nodes, and the cluster has "
+                                + nodes.all().size() + "; add nodes with 'quorate nodes add'");
+            }
+            Lsn lsn = commit(tier);
+            try {
+                calls.onLeader(MetadataShard.ID, "shards.touch", arguments(), calls.deadline());
+            } catch (AdminException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+            return lsn;
+        }
+
+        private Lsn commit(StripeCommand command) throws IOException {
             ObjectNode change = arguments().put("command", ObjectOperations.text(command.encode()));
             return new Lsn(call("objects.change", change).path("lsn").asLong());
         }

@@ -184,6 +184,14 @@ final class ClusterOperations {
         return update;
     }
 
+    /** {@code {shard}}: writes its record again as it is, so that the topology's version grows with what only the shard's own log holds. */
+    JsonNode touchShard(JsonNode arguments) {
+        String shard = DescriptorJson.text(arguments, "shard");
+        ObjectNode record = document(shard);
+        metadata.replace(ShardRecord.key(shard), Optional.of(record), Optional.of(record));
+        return record;
+    }
+
     /** Who is to be noted as a member and was none; nobody joins a shard that is being removed. */
     private static List<Peer> joining(ShardRecord record, List<Peer> peers) {
         Set<PeerId> before = record.descriptor().peers().stream().map(Peer::id).collect(Collectors.toSet());

@@ -160,7 +160,8 @@ public final class ClusterTopology {
 
     private void stripe(Step.Stripe stripe) {
         try (ClusterObjects objects = admin.objects(stripe.shard())) {
-            objects.store().tier(Optional.of(TierPolicy.of(stripe.redundancy())));
+            TierPolicy before = objects.tiering().orElse(TierPolicy.of(stripe.redundancy()));
+            objects.store().tier(Optional.of(before.with(stripe.redundancy())));
         } catch (IOException e) {
             throw e.getCause() instanceof AdminException known
                     ? known

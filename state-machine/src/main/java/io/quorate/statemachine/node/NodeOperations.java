@@ -110,6 +110,7 @@ final class NodeOperations implements AdminHandler {
         changes.put("shards.create", arguments -> cluster().createShard(arguments));
         changes.put("shards.remove", arguments -> cluster().removeShard(arguments));
         changes.put("shards.members", arguments -> cluster().noteMembers(arguments));
+        changes.put("shards.touch", arguments -> cluster().touchShard(arguments));
         changes.put("shard.open", this::openShard);
         changes.put("shard.lead", this::leadShard);
         changes.put("shard.close", this::closeShard);

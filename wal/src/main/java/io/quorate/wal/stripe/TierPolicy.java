@@ -21,4 +21,9 @@ public record TierPolicy(StripeForm form, long keepBytes) {
     public static TierPolicy of(Redundancy redundancy) {
         return new TierPolicy(new StripeForm(redundancy, 1 << 20), 256L << 20);
     }
+
+    /** The same size of chunks, and as much log as copies. */
+    public TierPolicy with(Redundancy redundancy) {
+        return new TierPolicy(new StripeForm(redundancy, form.chunkBytes()), keepBytes);
+    }
 }
