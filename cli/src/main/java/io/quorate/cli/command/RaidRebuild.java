@@ -2,9 +2,14 @@ package io.quorate.cli.command;
 
 import io.quorate.topology.NodeId;
 import io.quorate.wal.stripe.store.Rebuild;
+import io.quorate.wal.stripe.store.StripedStore;
+import io.quorate.wal.stripe.store.Survey;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,7 +23,7 @@ import picocli.CommandLine.Option;
             "A node that does not answer may come back with all it had, and is waited for, unless --without names it. One that answers is"
                     + " emptied by --without. What was broken off goes on where it was.",
             "",
-            "Exits with 7 if some chunks could not be written."
+            "Exits with 7 if some chunks could not be written, or lie on a node that is waited for."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -52,8 +57,7 @@ final class RaidRebuild extends OnObjects implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Rebuild.Plan plan = new Rebuild.Plan(Set.copyOf(without), Set.copyOf(spares), bytesPerSecond);
-        Rebuild.Report report = objects(store -> store.rebuild(plan, told()));
+        Rebuild.Report report = objects(this::rebuild);
         StringBuilder text = new StringBuilder();
         report.left().forEach(line -> text.append(line).append(System.lineSeparator()));
         output().print(
@@ -64,5 +68,36 @@ final class RaidRebuild extends OnObjects implements Callable<Integer> {
                                         : "rebuilt " + Amount.of(report.seats(), "node's part", "nodes' parts")
                                                 + " of files, " + Amount.size(report.bytes())));
         return report.left().isEmpty() ? ExitCode.OK.status() : ExitCode.PARTLY.status();
+    }
+
+    private Rebuild.Report rebuild(StripedStore store) throws IOException {
+        Survey survey = store.survey();
+        checkKnown(survey, without);
+        checkKnown(survey, spares);
+        Rebuild.Plan plan = new Rebuild.Plan(Set.copyOf(without), Set.copyOf(spares), bytesPerSecond);
+        Rebuild.Report report = store.rebuild(survey, plan, told());
+        List<String> left = new ArrayList<>(report.left());
+        survey.silent().forEach((node, why) -> {
+            long files = survey.objects().published().stream()
+                    .filter(object -> object.seats().stream()
+                            .anyMatch(seat -> seat.held() && seat.place().node().equals(node)))
+                    .count();
+            if (files > 0 && !without.contains(node)) {
+                left.add("node " + node + " holds chunks of " + Amount.of(files, "file", "files")
+                        + " and does not answer (" + why + "); start it, or give it up with --without " + node);
+            }
+        });
+        return new Rebuild.Report(report.seats(), report.bytes(), left);
+    }
+
+    /** A survey knows the nodes of the cluster, and those that left it with chunks. */
+    private static void checkKnown(Survey survey, List<NodeId> named) {
+        Set<NodeId> known = new TreeSet<>(survey.held().keySet());
+        known.addAll(survey.silent().keySet());
+        for (NodeId node : named) {
+            if (!known.contains(node)) {
+                throw new CommandFailure(ExitCode.NOT_FOUND, "there is no node " + node + "; there are " + known);
+            }
+        }
     }
 }

@@ -1,15 +1,15 @@
 package io.quorate.cli.command;
 
-import io.quorate.topology.layout.Redundancy;
-import io.quorate.wal.stripe.StripeForm;
-import io.quorate.wal.stripe.TierPolicy;
-import io.quorate.topology.ShardId;
-import io.quorate.statemachine.node.ClusterObjects;
-import io.quorate.statemachine.node.ClusterAdmin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.ClusterObjects;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.layout.Redundancy;
+import io.quorate.wal.stripe.StripeForm;
+import io.quorate.wal.stripe.TierPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,21 +61,21 @@ class RaidCommandsTest {
     }
 
     private static String done(String command) {
-CommandRun run = cluster.run(command.split(" "));
-assertThat(run.status()).as("%s: %s", command, run).isZero();
-return run.out();
-}
+        CommandRun run = cluster.run(command.split(" "));
+        assertThat(run.status()).as("%s: %s", command, run).isZero();
+        return run.out();
+    }
 
-private static void refused(String message, String command) throws IOException {
-cluster.assertFails(ExitCode.REFUSED, message, command.split(" "));
-}
+    private static void refused(String message, String command) throws IOException {
+        cluster.assertFails(ExitCode.REFUSED, message, command.split(" "));
+    }
 
-/** The command that applies a topology. */
-private static String applying(String topology) throws IOException {
-return "topology apply --yes " + Files.writeString(directory.resolve("topology.yaml"), topology);
-}
+    /** The command that applies a topology. */
+    private static String applying(String topology) throws IOException {
+        return "topology apply --yes " + Files.writeString(directory.resolve("topology.yaml"), topology);
+    }
 
-private static void assertReadable() throws IOException {
+    private static void assertReadable() throws IOException {
         json(ExitCode.OK, "get orders a/b --save " + output);
         assertThat(output).hasSameBinaryContentAs(input);
     }
@@ -123,6 +123,8 @@ private static void assertReadable() throws IOException {
         Path sink = Files.createSymbolicLink(output.resolveSibling("sink"), Path.of("/dev/null"));
         fails(ExitCode.USAGE, "is no file that could be replaced", "get orders a/b --save " + sink);
         fails(ExitCode.NOT_FOUND, "no shard 'none'", "status none");
+        fails(ExitCode.NOT_FOUND, "there is no node n33", "rebuild orders --without n33");
+        fails(ExitCode.NOT_FOUND, "there is no node n33", "rebuild orders --spares n33");
     }
 
     @Test
@@ -133,6 +135,8 @@ private static void assertReadable() throws IOException {
         JsonNode status = json(ExitCode.PARTLY, "status orders");
         assertThat(status.path("files").path(0).path("silent").asInt()).isEqualTo(1);
         assertThat(status.path("silent").path("n3").asText()).isNotEmpty();
+        assertThat(json(ExitCode.PARTLY, "rebuild orders").path("left").toString())
+                .contains("node n3 holds chunks of 1 file", "--without n3");
         assertThat(json(ExitCode.PARTLY, "rebuild orders --without n3")
                         .path("left")
                         .path(0)
@@ -143,6 +147,7 @@ private static void assertReadable() throws IOException {
                 .startsWith("node n4 at ");
         JsonNode rebuilt = json(ExitCode.OK, "rebuild orders --without n3 --max-rate 100MiB");
         assertThat(rebuilt.path("places").asInt()).isEqualTo(1);
+        assertThat(done("raid rebuild orders")).as("n3 holds nothing now").contains("nothing is lost");
         assertThat(json(ExitCode.OK, "locate orders a/b").path("seats").findValuesAsText("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n4");
         assertReadable();
@@ -151,7 +156,7 @@ private static void assertReadable() throws IOException {
                 .as("what n3 had is of no use any more")
                 .isGreaterThan(1_500_000);
         done("standby create copy --nodes n1"); // which is asked for its chunks, too
-cluster.assertFails(
+        cluster.assertFails(
                 ExitCode.REFUSED, "holds chunks of striped files of orders", "nodes", "remove", "n4", "--yes");
     }
 
@@ -211,63 +216,72 @@ cluster.assertFails(
         assertThat(output).hasSameBinaryContentAs(input);
     }
 
-@Test
-@Order(7)
-void aPolicyForMoreNodesThanThereAreIsRefused() throws IOException {
-refused("raid5:4+1 needs 5 nodes, and the cluster has 4", "raid tier events --redundancy raid5:4+1");
-done("raid tier events --redundancy raid5:3+1");
-}
+    @Test
+    @Order(7)
+    void aPolicyForMoreNodesThanThereAreIsRefused() throws IOException {
+        refused("raid5:4+1 needs 5 nodes, and the cluster has 4", "raid tier events --redundancy raid5:4+1");
+        done("raid tier events --redundancy raid5:3+1");
+    }
 
-@Test
-@Order(7)
-void aTopologyChangesNothingOfAPolicyButItsRedundancy() throws IOException {
-done("raid tier events --redundancy raid1:2 --copies 1GiB --chunk 64KiB");
-done(applying("shards: {events: {voters: 3, redundancy: 'raid5:2+1'}}"));
-try (ClusterAdmin admin = ClusterAdmin.of(cluster.nodes().address(1)); ClusterObjects objects = admin.objects(new ShardId("events"))) {
-assertThat(objects.store().survey().objects().tiering()).contains(new TierPolicy(new StripeForm(Redundancy.parse("raid5:2+1"), 64 << 10), 1L << 30));
-}
-}
+    @Test
+    @Order(7)
+    void aTopologyChangesNothingOfAPolicyButItsRedundancy() throws IOException {
+        done("raid tier events --redundancy raid1:2 --copies 1GiB --chunk 64KiB");
+        done(applying("shards: {events: {voters: 3, redundancy: 'raid5:2+1'}}"));
+        try (ClusterAdmin admin = ClusterAdmin.of(cluster.nodes().address(1));
+                ClusterObjects objects = admin.objects(new ShardId("events"))) {
+            assertThat(objects.store().survey().objects().tiering())
+                    .contains(new TierPolicy(new StripeForm(Redundancy.parse("raid5:2+1"), 64 << 10), 1L << 30));
+        }
+    }
 
-@Test
-@Order(7)
-void aTopologyFromBeforeAPolicyDoesNotUndoIt() throws IOException {
-done("raid tier events --redundancy raid1:3");
-String stale = await().atMost(TwoClusters.PATIENCE).until(() -> done("topology show"), shown -> shown.contains("redundancy: raid1:3"));
-assertThat(stale).contains("# raid1:3 survives the loss of 2, the metadata shard's voters of 1");
-done("raid tier events --off");
-refused("has changed since the file was made", applying(stale));
-}
+    @Test
+    @Order(7)
+    void aTopologyFromBeforeAPolicyDoesNotUndoIt() throws IOException {
+        done("raid tier events --redundancy raid1:3");
+        String stale = await().atMost(TwoClusters.PATIENCE)
+                .until(() -> done("topology show"), shown -> shown.contains("redundancy: raid1:3"));
+        assertThat(stale).contains("# raid1:3 survives the loss of 2, the metadata shard's voters of 1");
+        done("raid tier events --off");
+        refused("has changed since the file was made", applying(stale));
+    }
 
-@Test
-@Order(8)
-void aShardWithFilesIsNotDemoted() throws IOException {
-json(ExitCode.OK, "put events kept " + input + " --redundancy raid1:2");
-refused("kept. Save them ('quorate raid get'), delete them", "standby demote events --yes");
-json(ExitCode.OK, "delete events kept --yes");
-done("standby demote events --yes");
-}
+    @Test
+    @Order(8)
+    void aShardWithFilesIsNotDemoted() throws IOException {
+        json(ExitCode.OK, "put events kept " + input + " --redundancy raid1:2");
+        refused("kept. Save them ('quorate raid get'), delete them", "standby demote events --yes");
+        json(ExitCode.OK, "delete events kept --yes");
+        done("standby demote events --yes");
+    }
 
-@Test
-@Order(9)
-void aPrimaryWhosePlaceWasTakenKeepsItsFilesUntilTheyAreGivenUp() throws IOException {
-String here = cluster.nodes().address(1);
-done(applying("{shards: {old: {voters: [n1]}}, routes: {keys: {hash: [old]}}}"));
-json(ExitCode.OK, "put old kept " + input + " --redundancy raid1:2");
-done("standby attach old " + here + " --as copy");
-TwoClusters.awaitAll("standby list old --server " + here);
-done("standby promote copy --yes");
-await("it has heard of its successor").atMost(TwoClusters.PATIENCE).until(() -> cluster.nodes().replicas("old").get(0).shipping().standing().standby());
+    @Test
+    @Order(9)
+    void aPrimaryWhosePlaceWasTakenKeepsItsFilesUntilTheyAreGivenUp() throws IOException {
+        String here = cluster.nodes().address(1);
+        done(applying("{shards: {old: {voters: [n1]}}, routes: {keys: {hash: [old]}}}"));
+        json(ExitCode.OK, "put old kept " + input + " --redundancy raid1:2");
+        done("standby attach old " + here + " --as copy");
+        TwoClusters.awaitAll("standby list old --server " + here);
+        done("standby promote copy --yes");
+        await("it has heard of its successor").atMost(TwoClusters.PATIENCE).until(() -> cluster.nodes()
+                .replicas("old")
+                .get(0)
+                .shipping()
+                .standing()
+                .standby());
 
-refused("kept. Save them", applying("routes: {keys: {hash: [copy]}}"));
-done("standby attach copy " + here + " --as old");
-await().atMost(TwoClusters.PATIENCE).until(() -> done("standby list copy").contains("kept. Save them"));
-String rejoin = "standby rejoin old --yes --save " + directory.resolve("entries");
-refused("kept. Save them", rejoin);
-Files.delete(output);
-json(ExitCode.OK, "get old kept --save " + output);
-assertThat(output).hasSameBinaryContentAs(input);
+        refused("kept. Save them", applying("routes: {keys: {hash: [copy]}}"));
+        done("standby attach copy " + here + " --as old");
+        await().atMost(TwoClusters.PATIENCE)
+                .until(() -> done("standby list copy").contains("kept. Save them"));
+        String rejoin = "standby rejoin old --yes --save " + directory.resolve("entries");
+        refused("kept. Save them", rejoin);
+        Files.delete(output);
+        json(ExitCode.OK, "get old kept --save " + output);
+        assertThat(output).hasSameBinaryContentAs(input);
 
-done(rejoin + " --drop-files");
-fails(ExitCode.NOT_FOUND, "no striped file", "get old kept --save " + output);
-}
+        done(rejoin + " --drop-files");
+        fails(ExitCode.NOT_FOUND, "no striped file", "get old kept --save " + output);
+    }
 }
