@@ -2,18 +2,25 @@ package io.quorate.wal.stripe.store;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /** Keeps work in the background to so many bytes a second, and to a part of the time, by letting it wait. For one thread. */
 final class Pace {
     /** What was not used earlier than this is not made up for. */
     private static final long MOST_BEHIND_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** After a step that was long for another reason than a busy machine: a node has read a whole file. */
+    private static final long MOST_REST_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final LongSupplier clockNanos;
+    private final LongConsumer parkNanos;
     private final long bytesPerSecond;
     private final int restsForWork;
     /** When everything so far may be done. */
-    private long dueNanos = System.nanoTime();
+    private long dueNanos;
     /** Since when there was no wait. */
-    private long workingSinceNanos = dueNanos;
+    private long workingSinceNanos;
 
     /** @param bytesPerSecond 0 for no limit */
     Pace(long bytesPerSecond) {
@@ -26,23 +33,32 @@ final class Pace {
      * @param restsForWork how much longer to wait than the work before took: where a machine is busy, it takes longer, and so does the wait
      */
     Pace(long bytesPerSecond, int restsForWork) {
+        this(bytesPerSecond, restsForWork, System::nanoTime, LockSupport::parkNanos);
+    }
+
+    /** @param parkNanos waits that long, or less */
+    Pace(long bytesPerSecond, int restsForWork, LongSupplier clockNanos, LongConsumer parkNanos) {
+        this.clockNanos = clockNanos;
+        this.parkNanos = parkNanos;
+        this.dueNanos = clockNanos.getAsLong();
+        this.workingSinceNanos = dueNanos;
         this.bytesPerSecond = bytesPerSecond;
         this.restsForWork = restsForWork;
     }
 
     /** Waits until as many bytes more may have been worked on. */
     void spend(long bytes) {
-        long now = System.nanoTime();
-        long rested = now + restsForWork * (now - workingSinceNanos);
+        long now = clockNanos.getAsLong();
+        long rested = now + Math.min(MOST_REST_NANOS, restsForWork * (now - workingSinceNanos));
         if (bytesPerSecond > 0) {
             dueNanos = Math.max(dueNanos, now - MOST_BEHIND_NANOS)
                     + (long) ((double) bytes / bytesPerSecond * TimeUnit.SECONDS.toNanos(1));
             rested = Math.max(rested, dueNanos);
         }
         for (long left = rested - now; left > 0 && !Thread.currentThread().isInterrupted(); ) {
-            LockSupport.parkNanos(left);
-            left = rested - System.nanoTime();
+            parkNanos.accept(left);
+            left = rested - clockNanos.getAsLong();
         }
-        workingSinceNanos = System.nanoTime();
+        workingSinceNanos = clockNanos.getAsLong();
     }
 }
