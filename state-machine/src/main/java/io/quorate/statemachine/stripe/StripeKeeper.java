@@ -7,11 +7,10 @@ import io.quorate.statemachine.raft.PeriodicWork;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
-import io.quorate.wal.stripe.store.Progress;
 import io.quorate.wal.stripe.store.Rebuild;
-import io.quorate.wal.stripe.store.Scrub;
 import io.quorate.wal.stripe.store.StripedStore;
 import io.quorate.wal.stripe.store.Survey;
+import io.quorate.wal.stripe.store.Turns;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -19,12 +18,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -47,7 +46,7 @@ public final class StripeKeeper implements AutoCloseable {
 
     private static final Duration SCRUB = Duration.ofDays(1);
 
-    /** Of one rebuild, so that other shards have their turn; it goes on where it was. */
+    /** Of one rebuild or scrub, so that other shards have their turn; it goes on where it was. */
     private static final Duration TURN = Duration.ofMinutes(5);
 
     /** After log could not be moved. */
@@ -60,6 +59,7 @@ public final class StripeKeeper implements AutoCloseable {
     private final ChunkNodes nodes;
     private final Supplier<Collection<HostedShard>> shards;
     private final Runnable sweep;
+    private final LongSupplier clockNanos;
     private final ScheduledExecutorService worker =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("stripes"));
     private final ScheduledExecutorService scrubber =
@@ -67,7 +67,7 @@ public final class StripeKeeper implements AutoCloseable {
     /** Since when nodes do not answer. Used by the worker alone. */
     private final Map<NodeId, Long> silentSince = new HashMap<>();
 
-    private long lastSurveyNanos = System.nanoTime();
+    private long lastSurveyNanos;
 
     private final Rhythm rebuilds = new Rhythm(Duration.ZERO, Duration.ofMinutes(1));
     private final Rhythm collections = new Rhythm(Duration.ofMinutes(10), Duration.ofMinutes(10));
@@ -75,7 +75,7 @@ public final class StripeKeeper implements AutoCloseable {
     /** By group. */
     private final Map<UUID, Long> restsUntil = new HashMap<>();
 
-    private final Map<MetricRegistry, StripeMetrics> metrics = new ConcurrentHashMap<>();
+    private final Map<MetricRegistry, Kept> kept = new ConcurrentHashMap<>();
     /** Used by the scrubber alone. */
     private final Rhythm scrubs = new Rhythm(Duration.ofHours(1), SCRUB);
 
@@ -84,20 +84,23 @@ public final class StripeKeeper implements AutoCloseable {
      * @param sweep removes chunks of shards that are no more, if that is for this node to do
      */
     public StripeKeeper(ChunkNodes nodes, Supplier<Collection<HostedShard>> shards, Runnable sweep) {
+        this(nodes, shards, sweep, System::nanoTime);
+    }
+
+    /** The same with another clock for what is due, for tests. */
+    public StripeKeeper(
+            ChunkNodes nodes, Supplier<Collection<HostedShard>> shards, Runnable sweep, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
+        this.lastSurveyNanos = clockNanos.getAsLong();
         this.sweep = sweep;
         this.nodes = nodes;
         this.shards = shards;
     }
 
-    /** Begins. */
+    /** Calls {@link #keep} and {@link #check} from now on, which nobody else may then. */
     public void start() {
         PeriodicWork.start(worker, "the look after striped objects", this::keep, LOOK_SECONDS, TimeUnit.SECONDS);
-        PeriodicWork.start(
-                scrubber,
-                "the check of striped objects",
-                () -> forEachLed(this::scrub),
-                LOOK_SECONDS,
-                TimeUnit.SECONDS);
+        PeriodicWork.start(scrubber, "the check of striped objects", this::check, LOOK_SECONDS, TimeUnit.SECONDS);
     }
 
     private interface Work {
@@ -117,10 +120,6 @@ public final class StripeKeeper implements AutoCloseable {
     private void tryOn(HostedShard shard, Work work) {
         try {
             work.on(shard, new StripedStore(new ShardObjects(shard), nodes));
-        } catch (CancellationException over) {
-            log.debug(
-                    "[{}] is led elsewhere, or has had its turn",
-                    shard.descriptor().shard());
         } catch (IOException e) {
             log.warn(
                     "[{}] striped objects cannot be looked after now: {}",
@@ -135,7 +134,7 @@ public final class StripeKeeper implements AutoCloseable {
     }
 
     /** What is done again and again with each shard, a while after it was seen here first. */
-    private static final class Rhythm {
+    private final class Rhythm {
         private final long firstNanos;
         private final long everyNanos;
         private final Map<UUID, Long> next = new HashMap<>();
@@ -150,7 +149,7 @@ public final class StripeKeeper implements AutoCloseable {
         }
 
         boolean isDue(UUID group) {
-            long now = System.nanoTime();
+            long now = clockNanos.getAsLong();
             boolean due = now - next.computeIfAbsent(group, unseen -> now + firstNanos) >= 0;
             if (due) {
                 next.put(group, now + everyNanos);
@@ -159,14 +158,19 @@ public final class StripeKeeper implements AutoCloseable {
         }
     }
 
-    /** Of the shard as it is open now: what it measures ends with it. */
-    private StripeMetrics metrics(HostedShard shard) {
-        return metrics.computeIfAbsent(shard.metrics(), opened -> new StripeMetrics(shard));
+    /** Of a shard as it is open now, and ends with it. */
+    private record Kept(StripeMetrics metrics, Turns turns) {}
+
+    private Kept kept(HostedShard shard) {
+        return kept.computeIfAbsent(
+                shard.metrics(),
+                opened -> new Kept(
+                        new StripeMetrics(shard), new Turns(new ShardObjects(shard), nodes, SCRUBBED_PER_SECOND)));
     }
 
-    private void keep() {
-        metrics.keySet()
-                .retainAll(shards.get().stream().map(HostedShard::metrics).toList());
+    /** Rebuilds, collects and moves log, where that is due. */
+    public void keep() {
+        kept.keySet().retainAll(shards.get().stream().map(HostedShard::metrics).toList());
         forEachLed((shard, store) -> {
             boolean hasObjects = !shard.objects().equals(Listing.EMPTY);
             if (hasObjects && rebuilds.isDue(shard)) {
@@ -187,20 +191,22 @@ public final class StripeKeeper implements AutoCloseable {
     /** Whether moving log failed a moment ago. */
     private boolean isResting(HostedShard shard) {
         Long until = restsUntil.get(shard.descriptor().groupId());
-        return until != null && System.nanoTime() - until < 0;
+        return until != null && clockNanos.getAsLong() - until < 0;
     }
 
     private void tier(HostedShard shard, StripedStore store) throws IOException {
-        restsUntil.put(shard.descriptor().groupId(), System.nanoTime() + REST.toNanos());
+        restsUntil.put(shard.descriptor().groupId(), clockNanos.getAsLong() + REST.toNanos());
         new LogTiering(shard, store, BYTES_PER_SECOND).run();
         restsUntil.remove(shard.descriptor().groupId());
     }
 
     private void rebuild(HostedShard shard, StripedStore store) throws IOException {
         Survey survey = store.survey();
-        Rebuild.Report report = store.rebuild(
-                survey, new Rebuild.Plan(gone(survey), Set.of(), BYTES_PER_SECOND, true), whileLeading(shard, TURN));
-        metrics(shard).rebuilt(survey, report);
+        Kept own = kept(shard);
+        own.metrics.surveyed(survey);
+        Rebuild.Plan plan = new Rebuild.Plan(gone(survey), Set.of(), BYTES_PER_SECOND, true);
+        Rebuild.Report report = own.turns.rebuild(survey, plan, endOfTurn(shard));
+        own.metrics.rebuilt(report);
         if (report.seats() > 0) {
             log.info(
                     "[{}] chunks were rebuilt in {} places, {} bytes",
@@ -213,7 +219,7 @@ public final class StripeKeeper implements AutoCloseable {
 
     /** Nodes that no shard's survey has heard of for long; what was noted before a pause says nothing. */
     private Set<NodeId> gone(Survey survey) {
-        long now = System.nanoTime();
+        long now = clockNanos.getAsLong();
         if (now - lastSurveyNanos > MOST_PAUSE.toNanos()) {
             silentSince.clear();
         }
@@ -225,23 +231,29 @@ public final class StripeKeeper implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    private void scrub(HostedShard shard, StripedStore store) throws IOException {
-        if (!shard.objects().equals(Listing.EMPTY) && scrubs.isDue(shard)) {
-            Scrub.Report report = store.scrub(SCRUBBED_PER_SECOND, whileLeading(shard, SCRUB));
-            metrics(shard).scrubbed(report);
-            report.findings()
-                    .forEach(line -> log.warn("[{}] {}", shard.descriptor().shard(), line));
+    /** Gives each scrub a turn that is due or under way. */
+    public void check() {
+        forEachLed((shard, store) -> {
+            if (!shard.objects().equals(Listing.EMPTY)) {
+                scrub(shard, kept(shard));
+            }
+        });
+    }
+
+    private void scrub(HostedShard shard, Kept own) throws IOException {
+        if (own.turns.isScrubUnderWay() || scrubs.isDue(shard)) {
+            own.turns.scrub(endOfTurn(shard), report -> {
+                own.metrics.scrubbed(report);
+                report.findings()
+                        .forEach(line -> log.warn("[{}] {}", shard.descriptor().shard(), line));
+            });
         }
     }
 
     /** Ends what takes long once it is somebody else's, or has had its turn. */
-    private Consumer<Progress> whileLeading(HostedShard shard, Duration turn) {
-        long end = System.nanoTime() + turn.toNanos();
-        return progress -> {
-            if (worker.isShutdown() || !shard.status().leads() || System.nanoTime() - end > 0) {
-                throw new CancellationException();
-            }
-        };
+    private BooleanSupplier endOfTurn(HostedShard shard) {
+        long end = clockNanos.getAsLong() + TURN.toNanos();
+        return () -> worker.isShutdown() || !shard.status().leads() || clockNanos.getAsLong() - end > 0;
     }
 
     @Override

@@ -45,11 +45,15 @@ final class StripeMetrics {
         registry.counter(name(what)).inc(more);
     }
 
-    void rebuilt(Survey before, Rebuild.Report report) {
-        long notHeld = before.objects().published().stream()
-                .mapToLong(object -> object.seats().size() - before.count(object, Condition.HELD))
+    void surveyed(Survey survey) {
+        missing = survey.objects().published().stream()
+                .mapToLong(object -> object.seats().size() - survey.count(object, Condition.HELD))
                 .sum();
-        missing = Math.max(0, notHeld - report.seats());
+    }
+
+    /** Since the last survey, by the same thread. */
+    void rebuilt(Rebuild.Report report) {
+        missing = Math.max(0, missing - report.seats());
         problems = report.left().size();
         count("rebuilt.bytes", report.bytes());
     }

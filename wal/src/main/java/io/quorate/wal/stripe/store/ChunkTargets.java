@@ -38,7 +38,7 @@ final class ChunkTargets {
         final NodeId node;
         final ChunkFile file;
         final Queue<CompletableFuture<Bytes>> underWay = new ArrayDeque<>();
-        /** Chunks that the node had already, from the first on. */
+        /** Chunks that the node had already or was sent, from the first on. */
         long had;
 
         Target(NodeId node, ChunkFile file) {
@@ -116,6 +116,7 @@ final class ChunkTargets {
                 ChunkRequest request =
                         ChunkRequest.of(Operation.WRITE, target.file, stripe.frame(target.file, number, chunk));
                 target.underWay.add(nodes.call(target.node, request));
+                target.had = number + 1;
                 bytes += request.frame().length();
                 if (target.underWay.size() > MOST_UNDER_WAY) {
                     await(seats.get(chunk), target.underWay.remove());

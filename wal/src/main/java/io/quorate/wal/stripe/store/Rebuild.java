@@ -12,6 +12,7 @@ import io.quorate.wal.stripe.store.Survey.Condition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +37,7 @@ public final class Rebuild {
     private final Plan plan;
     private final Consumer<Progress> progress;
     private final Pace pace;
+    private final Bookmark bookmark;
     private final List<String> left = new ArrayList<>();
     /** Nodes that did not take chunks in this run, and why. */
     private final Map<NodeId, String> unfit = new TreeMap<>();
@@ -80,7 +83,25 @@ public final class Rebuild {
         }
     }
 
-    Rebuild(ObjectLog log, ChunkNodes nodes, Plan plan, Consumer<Progress> progress) {
+    /**
+     * What a run was writing when it was told to stop, for the next one: a node that is asked how far it is reads all that it has. Should it
+     * lose some of that meanwhile, the file is not finished, as within one run.
+     */
+    static final class Bookmark {
+        private final Map<Map<Integer, Place>, ChunkTargets> last = new HashMap<>();
+
+        private void put(Map<Integer, Place> places, ChunkTargets targets) {
+            last.clear();
+            last.put(places, targets);
+        }
+
+        private Optional<ChunkTargets> take(Map<Integer, Place> places) {
+            return Optional.ofNullable(last.remove(places));
+        }
+    }
+
+    Rebuild(ObjectLog log, ChunkNodes nodes, Plan plan, Consumer<Progress> progress, Bookmark bookmark) {
+        this.bookmark = bookmark;
         this.log = log;
         this.nodes = nodes;
         this.plan = plan;
@@ -88,7 +109,8 @@ public final class Rebuild {
         this.pace = new Pace(plan.bytesPerSecond, plan.gentle ? GENTLE_RESTS : 0);
     }
 
-    Report run(Survey survey) throws IOException {
+    /** @param stop asked between stripes */
+    Report run(Survey survey, BooleanSupplier stop) throws IOException {
         NodeChoice choice = new NodeChoice(survey, nodes::zone);
         Map<StripedObject, Set<Integer>> lost = new LinkedHashMap<>();
         for (StripedObject object : survey.objects().published()) {
@@ -100,7 +122,7 @@ public final class Rebuild {
         }
         for (Map.Entry<StripedObject, Set<Integer>> entry : lost.entrySet()) {
             try {
-                rebuild(entry.getKey(), entry.getValue(), choice);
+                rebuild(entry.getKey(), entry.getValue(), choice, stop);
             } catch (RefusedException | UnreadableException e) {
                 left.add(entry.getKey().name() + ": " + e.getMessage());
             }
@@ -131,8 +153,12 @@ public final class Rebuild {
      * Tries other nodes where one does not take its chunks, as long as there are any. Somebody else may do the same just now: who comes second
      * helps, or finds it done.
      */
-    private void rebuild(StripedObject object, Set<Integer> lost, NodeChoice choice) throws IOException {
+    private void rebuild(StripedObject object, Set<Integer> lost, NodeChoice choice, BooleanSupplier stop)
+            throws IOException {
         for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+            if (stop.getAsBoolean()) {
+                return;
+            }
             StripedObject now = log.find(object.name())
                     .filter(known -> known.version().equals(object.version()))
                     .orElseThrow(() -> new RefusedException("it was removed or replaced meanwhile"));
@@ -153,7 +179,7 @@ public final class Rebuild {
                         + " nodes that take chunks, each for one of a stripe" + (unfit.isEmpty() ? "" : "; " + unfit)));
                 return;
             }
-            write(now, missing, places);
+            write(now, missing, places, stop);
         }
         left.add(object.name() + ": others move its chunks all the time");
     }
@@ -214,12 +240,18 @@ public final class Rebuild {
         return choice.nodes().contains(node) && !plan.gone.contains(node) && !unfit.containsKey(node);
     }
 
-    private void write(StripedObject object, Set<Integer> lost, Map<Integer, Place> places) throws IOException {
+    private void write(StripedObject object, Set<Integer> lost, Map<Integer, Place> places, BooleanSupplier stop)
+            throws IOException {
         StripeSource source = new StripeSource(log.group(), nodes, object);
         lost.forEach(source::avoid);
-        ChunkTargets targets = new ChunkTargets(log.group(), nodes, object, places, object.stripes());
+        ChunkTargets targets = bookmark.take(places)
+                .orElseGet(() -> new ChunkTargets(log.group(), nodes, object, places, object.stripes()));
         StripesAhead ahead = new StripesAhead(source, targets.firstMissing());
         for (long stripe = targets.firstMissing(); stripe < object.stripes() && targets.left() > 0; stripe++) {
+            if (stop.getAsBoolean()) {
+                bookmark.put(places, targets);
+                return;
+            }
             Stripe whole = ahead.take();
             whole.complete();
             long written = targets.write(whole, stripe, object.form().seats(object.version(), stripe));

@@ -10,19 +10,22 @@ import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.ChunkRequest;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Reads every chunk, checks it and computes parity anew. A damaged chunk is written anew in its place, of the others; chunks that a node does
- * not have at all are a matter of a {@link Rebuild}.
+ * Reads every chunk, checks it and computes parity anew. A damaged chunk is written anew in its place, of the others if these fit one another;
+ * chunks that a node does not have at all are a matter of a {@link Rebuild}.
  */
 public final class Scrub {
     private static final int MOST_FINDINGS = 1000;
@@ -34,6 +37,11 @@ public final class Scrub {
     private final List<String> findings = new ArrayList<>();
     /** Seats of the object at hand that have no chunks, or do not answer. */
     private final Set<Integer> absent = new HashSet<>();
+
+    /** Objects that this pass has not come to the end of. */
+    private final Queue<StripedObject> ahead = new ArrayDeque<>();
+    /** Of the first of them. */
+    private long nextStripe;
 
     private long doneBytes;
     private long totalBytes;
@@ -62,35 +70,47 @@ public final class Scrub {
         this.progress = progress;
     }
 
-    Report run() throws IOException {
-        List<StripedObject> objects = log.objects().published();
-        objects.forEach(
-                object -> totalBytes += object.seats().size() * object.form().seatBytes(object.length()));
-        for (StripedObject object : objects) {
-            StripedObject now = object;
-            for (long stripe = 0; stripe < now.stripes(); ) {
-                stripe = checkFrom(stripe, now);
-                Optional<StripedObject> next =
-                        log.find(object.name()).filter(known -> known.version().equals(object.version()));
-                if (next.isEmpty()) {
-                    break; // removed, or written anew
-                }
-                now = next.get();
+    /** Goes on with the pass that is under way, also after a failure, or begins one; up to its end, or until it is told to stop. */
+    void run(BooleanSupplier stop) throws IOException {
+        if (!isUnderWay()) {
+            ahead.addAll(log.objects().published());
+            ahead.forEach(object ->
+                    totalBytes += object.seats().size() * object.form().seatBytes(object.length()));
+        }
+        while (isUnderWay() && !stop.getAsBoolean()) {
+            StripedObject object = ahead.element();
+            Optional<StripedObject> now = // empty if it was removed, or written anew
+                    log.find(object.name()).filter(known -> known.version().equals(object.version()));
+            if (now.isEmpty() || checkRest(now.get(), stop)) {
+                ahead.remove();
+                nextStripe = 0;
             }
         }
-        return new Report(chunks, repaired, found, findings);
     }
 
-    /** @return the first stripe that was not checked: where a chunk is missing since the object was moved meanwhile */
-    private long checkFrom(long first, StripedObject object) throws IOException {
+    boolean isUnderWay() {
+        return !ahead.isEmpty();
+    }
+
+    /** What was found since the last one. */
+    Report takeReport() {
+        Report report = new Report(chunks, repaired, found, findings);
+        chunks = 0;
+        repaired = 0;
+        found = 0;
+        findings.clear();
+        return report;
+    }
+
+    /** @return false if stripes are left: it was told to stop, or a chunk is missing since the object was moved meanwhile */
+    private boolean checkRest(StripedObject object, BooleanSupplier stop) throws IOException {
         StripeSource source = new StripeSource(log.group(), nodes, object);
         absent.clear();
-        long stripe = first;
-        while (stripe < object.stripes() && check(source, stripe)) {
+        while (nextStripe < object.stripes() && !stop.getAsBoolean() && check(source, nextStripe)) {
+            nextStripe++;
             progress.accept(new Progress(object.name(), doneBytes, totalBytes));
-            stripe++;
         }
-        return stripe;
+        return nextStripe == object.stripes();
     }
 
     private void find(String what) {
@@ -136,11 +156,11 @@ public final class Scrub {
             return true;
         }
         stripe.complete();
-        intact.forEach((chunk, there) -> {
-            if (!stripe.holds(redundancy.content(chunk), there)) {
-                find(where + "chunk " + chunk + " is intact and does not fit the others");
-            }
-        });
+        if (!intact.keySet().stream().allMatch(chunk -> stripe.holds(redundancy.content(chunk), intact.get(chunk)))) {
+            // any of them may be the wrong one, and what is made of it would get a good checksum
+            find(where + "chunks " + intact.keySet() + " are intact and do not fit one another; nothing is repaired");
+            return true;
+        }
         for (Map.Entry<Integer, ChunkException> damaged : wrong.entrySet()) {
             if (damaged.getValue().problem() == Problem.DAMAGED) {
                 repair(source, stripe, number, damaged.getKey());

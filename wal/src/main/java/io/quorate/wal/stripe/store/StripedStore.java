@@ -86,10 +86,14 @@ public final class StripedStore {
         log.change(new Delete(object.name(), object.version()));
     }
 
-    /** Writes an object anew in another form. Readers notice nothing; the old chunks go with the next {@link #collect}. */
+    /**
+     * Writes an object anew in another form. Readers notice nothing; the old chunks go with the next {@link #collect}.
+     *
+     * @throws TooFewNodesException unless all new chunks are durable; the object stays as it was
+     */
     public StripedObject convert(StripedObject object, StripeForm form) throws IOException {
         try (InputStream content = read(object)) {
-            return write(new NewObject(object.name(), form, Optional.of(object)), content);
+            return write(new NewObject(object.name(), form, Optional.of(object), true, 0), content);
         }
     }
 
@@ -109,7 +113,7 @@ public final class StripedStore {
 
     /** The same for who has looked just now. */
     public Rebuild.Report rebuild(Survey survey, Rebuild.Plan plan, Consumer<Progress> progress) throws IOException {
-        return new Rebuild(log, nodes, plan, progress).run(survey);
+        return new Rebuild(log, nodes, plan, progress, new Rebuild.Bookmark()).run(survey, () -> false);
     }
 
     /**
@@ -119,7 +123,9 @@ public final class StripedStore {
      * @param progress hears of it about once a stripe
      */
     public Scrub.Report scrub(long bytesPerSecond, Consumer<Progress> progress) throws IOException {
-        return new Scrub(log, nodes, new Pace(bytesPerSecond), progress).run();
+        Scrub scrub = new Scrub(log, nodes, new Pace(bytesPerSecond), progress);
+        scrub.run(() -> false);
+        return scrub.takeReport();
     }
 
     /**

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.topology.NodeId;
 import io.quorate.wal.stripe.StripedObject;
+import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
 import io.quorate.wal.stripe.store.StripeWorld.Death;
 import io.quorate.wal.stripe.store.Survey.Condition;
 import java.io.IOException;
@@ -164,5 +165,52 @@ class RebuildTest {
         StripedObject now = world.client().find("a").orElseThrow();
         assertThat(world.client().survey().count(now, Condition.HELD)).isEqualTo(4);
         assertThat(read(world.client(), "a")).isEqualTo(content);
+    }
+
+    /** One that is over after three chunks. */
+    private static Rebuild.Report turn(StripeWorld world, Turns turns) throws IOException {
+        int end = world.asked(Operation.WRITE) + 3;
+        return turns.rebuild(
+                world.client().survey(),
+                new Rebuild.Plan(Set.of(), Set.of(), 0),
+                () -> world.asked(Operation.WRITE) >= end);
+    }
+
+    @Test
+    void aTurnGoesOnWithoutTheNodeReadingWhatEarlierOnesWrote() throws IOException {
+        StripeWorld world = new StripeWorld(3, random);
+        byte[] content = content(random, 80_000); // ten stripes
+        StripedObject object = write(world.client(), "a", "raid5:2+1", content);
+        world.wipe(nodesOf(object).get(0));
+        int begun = world.asked(Operation.BEGIN);
+        Turns turns = world.turns();
+        List<Rebuild.Report> reports = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            reports.add(turn(world, turns));
+        }
+        assertThat(reports).extracting(Rebuild.Report::seats).containsExactly(0, 0, 0, 1);
+        assertThat(reports.stream().mapToLong(Rebuild.Report::bytes).sum()).isEqualTo(bytesOfSeat(object));
+        assertThat(world.asked(Operation.BEGIN)).isEqualTo(begun + 1);
+        world.stop(nodesOf(object).get(1));
+        assertThat(read(world.client(), "a")).isEqualTo(content);
+    }
+
+    @Test
+    void whatANodeLosesBetweenTurnsIsWrittenAgain() throws IOException {
+        byte[] content = content(random, 80_000);
+        for (int seed = 0; seed < 20; seed++) {
+            StripeWorld world = new StripeWorld(3, new Random(seed));
+            List<NodeId> nodes = nodesOf(write(world.client(), "a", "raid5:2+1", content));
+            world.wipe(nodes.get(0));
+            Turns turns = world.turns();
+            turn(world, turns);
+            world.stop(nodes.get(0));
+            world.start(nodes.get(0));
+            for (int i = 0; i < 8; i++) {
+                turn(world, turns);
+            }
+            world.stop(nodes.get(1));
+            assertThat(read(world.client(), "a")).as("seed %s", seed).isEqualTo(content);
+        }
     }
 }

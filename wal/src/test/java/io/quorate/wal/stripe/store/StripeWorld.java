@@ -15,7 +15,10 @@ import io.quorate.wal.stripe.chunk.ChunkException;
 import io.quorate.wal.stripe.chunk.ChunkException.Problem;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.ChunkRequest;
+import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
 import io.quorate.wal.stripe.chunk.ChunkStore;
+import java.io.IOException;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +30,8 @@ import java.util.random.RandomGenerator;
 
 /** A shard's log and nodes with simulated disks, and clients of which each may die at any of its calls, before or after it took effect. */
 final class StripeWorld {
-    private static final UUID GROUP = new UUID(17, 4);
+    /** Among equals this one takes nodes in the order of their names. */
+    private UUID group = new UUID(17, 17);
 
     private final RandomGenerator random;
     private final StripedObjects objects = new StripedObjects();
@@ -37,6 +41,9 @@ final class StripeWorld {
     /** Whether the log answers with what it knew when the client began: a bug that no client survives. */
     private final boolean answersLate;
 
+    private final Map<Operation, Integer> asked = new EnumMap<>(Operation.class);
+
+    private boolean logIsAway;
     private long lsn = 100;
     private long millis;
     private Client last = new Client(Integer.MAX_VALUE, 0, () -> {});
@@ -76,6 +83,26 @@ final class StripeWorld {
     StripedStore client(int diesAt, int interruptedAt, Runnable meanwhile) {
         last = new Client(diesAt, interruptedAt, meanwhile);
         return new StripedStore(last, last);
+    }
+
+    Turns turns() {
+        client();
+        return new Turns(last, last, 0);
+    }
+
+    /** Before anything is written. */
+    void belongTo(UUID other) {
+        group = other;
+    }
+
+    /** Whether questions to the log fail. */
+    void logIsAway(boolean now) {
+        logIsAway = now;
+    }
+
+    /** How often any node was, by anybody. */
+    int asked(Operation operation) {
+        return asked.getOrDefault(operation, 0);
     }
 
     /** Of the last client. */
@@ -156,12 +183,15 @@ final class StripeWorld {
 
         @Override
         public UUID group() {
-            return GROUP;
+            return group;
         }
 
         @Override
-        public Listing objects() {
+        public Listing objects() throws IOException {
             step();
+            if (logIsAway) {
+                throw new IOException("no leader");
+            }
             return answersLate ? atFirst : objects.list();
         }
 
@@ -199,7 +229,8 @@ final class StripeWorld {
         }
     }
 
-    private static CompletableFuture<Bytes> answer(Node node, ChunkRequest request) {
+    private CompletableFuture<Bytes> answer(Node node, ChunkRequest request) {
+        asked.merge(request.operation(), 1, Integer::sum);
         if (node.down) {
             return CompletableFuture.failedFuture(new ChunkException(Problem.UNREACHABLE, "down"));
         }
@@ -209,7 +240,7 @@ final class StripeWorld {
         request.frame().copyTo(message, header.length());
         try {
             return CompletableFuture.completedFuture(
-                    new ChunkStore(GROUP, node.disk).handle(ChunkRequest.decode(Bytes.wrap(message))));
+                    new ChunkStore(group, node.disk).handle(ChunkRequest.decode(Bytes.wrap(message))));
         } catch (ChunkException e) {
             node.down = node.down || e.getCause() instanceof SimulatedDisk.PowerLoss;
             return CompletableFuture.failedFuture(e);
