@@ -25,8 +25,11 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -283,4 +286,20 @@ class StripedStoreTest {
         }
         assertThat(whole).as("died behind the commit").isPositive();
     }
+
+    @Test
+    void aConversionThatLosesANodeLeavesTheObjectAsItWas() throws IOException {
+        StripeWorld world = new StripeWorld(6, random);
+        StripedStore store = world.client();
+        byte[] content = content(random, 150_000);
+        StripedObject object = write(store, "a", "raid1:3", content);
+        world.disk(new NodeId("n6")).losePowerAt(5);
+        assertThatThrownBy(() -> store.convert(object, form("raid6:4+2")))
+                .isInstanceOf(TooFewNodesException.class)
+                .hasMessageContaining("5 of 6 nodes are left");
+        store.collect();
+        assertThat(store.find("a")).contains(object);
+        assertThat(read(store, "a")).isEqualTo(content);
+    }
+
 }
