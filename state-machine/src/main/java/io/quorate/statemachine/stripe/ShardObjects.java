@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 
 /** The log of a shard that this node leads. */
-record ShardObjects(HostedShard shard) implements ObjectLog {
+public record ShardObjects(HostedShard shard) implements ObjectLog {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     @Override

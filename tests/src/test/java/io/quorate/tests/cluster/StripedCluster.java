@@ -1,0 +1,162 @@
+package io.quorate.tests.cluster;
+
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.stripe.ChunkHost;
+import io.quorate.statemachine.stripe.GrpcChunkNodes;
+import io.quorate.statemachine.stripe.ShardObjects;
+import io.quorate.statemachine.stripe.StripeKeeper;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.stripe.chunk.ChunkNodes;
+import io.quorate.wal.stripe.chunk.ChunkRequest;
+import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
+import io.quorate.wal.stripe.store.StripedStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * A shard, and five further nodes that hold its chunks. Each member has a keeper, which works in the test's thread and by the test's clock.
+ */
+final class StripedCluster implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final List<String> HOLDERS = List.of("h1", "h2", "h3", "h4", "h5");
+
+    final InProcessCluster nodes;
+    final ShardDescriptor shard;
+    private final Map<NodeId, ChunkHost> hosts = new ConcurrentHashMap<>();
+    private final GrpcChunkNodes chunks = new GrpcChunkNodes(() -> hosts, Optional.empty());
+    private final Map<HostedShard, StripeKeeper> keepers = new IdentityHashMap<>();
+    private final Map<Operation, Runnable> before = new ConcurrentHashMap<>();
+    private long nanos;
+
+    StripedCluster(Path directory, int members, Supplier<Application> application) {
+        nodes = new InProcessCluster(directory, List.of(application), this::tuned);
+        shard = nodes.found(members, "s1", application.get().name());
+        for (String holder : HOLDERS) {
+            hosts.put(new NodeId(holder), new ChunkHost(nodes.define(holder).address(), ""));
+            nodes.start(holder);
+        }
+        commit(leader -> leader.raiseVersions(new LogVersions(VersionSupport.STRIPES, 1), PATIENCE));
+    }
+
+    private HostConfig tuned(HostConfig config) {
+        return new HostConfig(
+                config.cluster(),
+                config.self(),
+                config.address(),
+                config.dataDirectory(),
+                config.stores(),
+                config.applications(),
+                SmallSegments.keeping(10, 1 << 20),
+                config.checkpointInterval(),
+                config.checkpointBytes(),
+                config.diskReserveBytes(),
+                config.tls(),
+                chunks,
+                config.wallClock());
+    }
+
+    static ConditionFactory patiently(String what) {
+        return await(what).pollInSameThread().atMost(PATIENCE);
+    }
+
+    /** Asks whoever leads until it is in the log. */
+    void commit(Function<HostedShard, CompletableFuture<AppendOutcome>> change) {
+        patiently("a commit").until(() -> change.apply(leader()).join(), Committed.class::isInstance);
+    }
+
+    HostedShard leader() {
+        return nodes.leader(shard);
+    }
+
+    /** Those that run. */
+    List<HostedShard> members() {
+        return nodes.runningNodes().stream()
+                .filter(node -> !HOLDERS.contains(node))
+                .map(node -> nodes.shard(node, shard))
+                .toList();
+    }
+
+    StripedStore store() {
+        return new StripedStore(new ShardObjects(leader()), chunks);
+    }
+
+    /** Starts the holders that were stopped, and waits until all answer. */
+    void startHolders() {
+        HOLDERS.stream().filter(node -> !nodes.runningNodes().contains(node)).forEach(nodes::start);
+        patiently("all holders answer")
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> store().survey().silent().isEmpty());
+    }
+
+    /** What happens from now on whenever a keeper is about to ask that of a node. */
+    void before(Operation operation, Runnable event) {
+        before.put(operation, event);
+    }
+
+    void pass(int minutes) {
+        nanos += TimeUnit.MINUTES.toNanos(minutes);
+    }
+
+    /** Lets time pass, and then each keeper do what is due. */
+    void lookAfter(int minutes) {
+        pass(minutes);
+        for (HostedShard member : members()) {
+            StripeKeeper keeper = keepers.computeIfAbsent(
+                    member, own -> new StripeKeeper(new Watched(), () -> List.of(own), () -> {}, () -> nanos));
+            keeper.keep();
+            keeper.check();
+        }
+    }
+
+    /** The same, minute by minute. */
+    void lookUntil(String what, Callable<Boolean> done) {
+        patiently(what).until(() -> {
+            lookAfter(1);
+            return done.call();
+        });
+    }
+
+    private final class Watched implements ChunkNodes {
+        @Override
+        public Set<NodeId> all() {
+            return chunks.all();
+        }
+
+        @Override
+        public CompletableFuture<Bytes> call(NodeId node, ChunkRequest request) {
+            before.getOrDefault(request.operation(), () -> {}).run();
+            return chunks.call(node, request);
+        }
+    }
+
+    @Override
+    public void close() {
+        keepers.values().forEach(StripeKeeper::close);
+        try (chunks) {
+            nodes.close();
+        }
+    }
+}
