@@ -9,6 +9,7 @@ import io.quorate.statemachine.stripe.ChunkHost;
 import io.quorate.statemachine.stripe.GrpcChunkNodes;
 import io.quorate.statemachine.stripe.ShardObjects;
 import io.quorate.statemachine.stripe.StripeKeeper;
+import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
@@ -46,7 +47,7 @@ final class StripedCluster implements AutoCloseable {
     final InProcessCluster nodes;
     final ShardDescriptor shard;
     private final Map<NodeId, ChunkHost> hosts = new ConcurrentHashMap<>();
-    private final GrpcChunkNodes chunks = new GrpcChunkNodes(() -> hosts, Optional.empty());
+    private final GrpcChunkNodes chunks = new GrpcChunkNodes(this::cluster, () -> hosts, Optional.empty());
     private final Map<HostedShard, StripeKeeper> keepers = new IdentityHashMap<>();
     private final Map<Operation, Runnable> before = new ConcurrentHashMap<>();
     private long nanos;
@@ -59,6 +60,10 @@ final class StripedCluster implements AutoCloseable {
             nodes.start(holder);
         }
         commit(leader -> leader.raiseVersions(new LogVersions(VersionSupport.STRIPES, 1), PATIENCE));
+    }
+
+    private ClusterId cluster() {
+        return nodes.id();
     }
 
     private HostConfig tuned(HostConfig config) {

@@ -25,11 +25,8 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -301,5 +298,4 @@ class StripedStoreTest {
         assertThat(store.find("a")).contains(object);
         assertThat(read(store, "a")).isEqualTo(content);
     }
-
 }
