@@ -100,7 +100,7 @@ final class PeersCommand extends CommandGroup {
             description = {
                 "Adds the node at an address to a shard.",
                 "",
-                "The node joins the cluster if it is new, is brought up to date while it counts for no majority, and votes once it has"
+                "The node joins the cluster if it is new, is brought up to date as an observer, which counts for no majority, and votes once it has"
                         + " caught up. How far it is is shown once a second; --timeout counts from when it last came"
                         + " nearer."
             },

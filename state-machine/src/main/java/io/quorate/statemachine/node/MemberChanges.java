@@ -132,8 +132,8 @@ final class MemberChanges {
     }
 
     /**
-     * Adds the node at an address to a shard: the node joins the cluster if it has not, is brought up to date without being counted
-     * anywhere, and votes once it has caught up.
+     * Adds the node at an address to a shard: the node joins the cluster if it has not, is brought up to date as an observer (Ratis'
+     * listener), which is counted nowhere, and votes once it has caught up.
      *
      * @param vote false to leave it an observer
      */
@@ -176,17 +176,46 @@ final class MemberChanges {
                         "shard.open",
                         DescriptorJson.opening(descriptor, false),
                         ClusterCalls.remaining(deadline)));
-        progress.accept(peer.id().node() + " receives the shard" + (vote ? ", and votes once it has caught up" : ""));
-        if (vote && present.isPresent()) {
-            admission.awaitCaughtUp(shard, peer);
+        progress.accept(peer.id().node() + " receives the shard as an observer"
+                + (vote ? ", and votes once it has caught up" : ""));
+        if (!vote || present.isEmpty()) {
+            letObserve(descriptor, peer, vote);
         }
-        admission.put(descriptor, peer.withRole(vote ? Role.VOTER : Role.OBSERVER));
-        admission.awaitCaughtUp(shard, peer);
-        long rest = calls.deadline(); // that may have taken hours
-        takePart(shard, peer, vote ? Role.VOTER : Role.OBSERVER, rest);
-        noteMembers(shard, rest);
-        // once more: a skip that was decided while the leader brought it up to date did not ask this peer
-        skips.tell(descriptor, peer, rest);
+        catchUp(descriptor, peer);
+        if (vote) {
+            giveVote(descriptor, peer);
+        }
+        noteMembers(shard, calls.deadline());
+    }
+
+    /** @param mayVote whether it is as well if the same command, given twice, has made it a voter meanwhile */
+    private void letObserve(ShardDescriptor shard, Peer peer, boolean mayVote) {
+        try {
+            admission.put(shard, peer.withRole(Role.OBSERVER));
+        } catch (AdminException e) {
+            if (!mayVote || !isAtLeast(leader(shard.shard()), peer, Role.VOTER)) {
+                throw e;
+            }
+        }
+    }
+
+    /** May take hours. */
+    private void catchUp(ShardDescriptor shard, Peer peer) {
+        admission.awaitCaughtUp(shard.shard(), peer);
+        takePart(shard.shard(), peer, Role.OBSERVER, calls.deadline());
+        // a skip that was decided while the leader brought it up to date did not ask this peer
+        skips.tell(shard, peer, calls.deadline());
+    }
+
+    private void giveVote(ShardDescriptor shard, Peer peer) {
+        admission.awaitCaughtUp(shard.shard(), peer); // opened anew, it applies again from its checkpoint on
+        admission.put(shard, peer.withRole(Role.VOTER));
+        takePart(shard.shard(), peer, Role.VOTER, calls.deadline());
+    }
+
+    private static boolean isAtLeast(JsonNode status, Peer peer, Role role) {
+        List<Peer> members = ClusterCalls.members(status);
+        return members.contains(peer.withRole(role)) || members.contains(peer.withRole(Role.VOTER));
     }
 
     /** Makes an observer of a shard a voter, once it has caught up. */
@@ -195,11 +224,9 @@ final class MemberChanges {
         Peer peer = member(leader, node)
                 .orElseThrow(
                         () -> new AdminException("UNKNOWN_PEER", "node " + node + " is no member of shard " + shard));
-        admission.awaitCaughtUp(shard, peer);
-        admission.put(descriptorOf(leader), peer.withRole(Role.VOTER));
-        long rest = calls.deadline();
-        takePart(shard, peer, Role.VOTER, rest);
-        noteMembers(shard, rest);
+        catchUp(descriptorOf(leader), peer);
+        giveVote(descriptorOf(leader), peer);
+        noteMembers(shard, calls.deadline());
     }
 
     /**
@@ -210,7 +237,7 @@ final class MemberChanges {
     private void takePart(ShardId shard, Peer peer, Role role, long deadline) {
         calls.eventually(deadline, peer.id().node() + " to learn that it is " + role, () -> {
             boolean knows = calls.statusOf(shard, peer.address())
-                    .filter(status -> ClusterCalls.members(status).contains(peer.withRole(role)))
+                    .filter(status -> isAtLeast(status, peer, role))
                     .isPresent();
             if (!knows) {
                 throw new AdminException("BEHIND", peer.id().node() + " does not know yet that it is " + role);

@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.MembershipException.Fate;
@@ -45,24 +46,22 @@ final class RatisMembership implements Membership, Candidacy.Elections {
     private final RaftGroupId group;
     private final RaftView view;
     private final LocalCalls calls;
+    private final Senders senders;
     private final Executor after;
     private final LeadershipTransfer transfer;
 
-    RatisMembership(
-            Supplier<RaftServer> server,
-            RaftGroupId group,
-            RaftView view,
-            LocalCalls calls,
-            RaftBatcher batcher,
-            Function<Peer, CompletableFuture<PeerCalls.Running>> runs,
-            Duration startPatience,
-            Executor after) {
-        this.server = server;
-        this.group = group;
-        this.view = view;
-        this.calls = calls;
+    RatisMembership(ShardContext shard, RaftBatcher batcher, Executor after) {
+        NodeContext node = shard.node();
+        this.server = node.server();
+        this.group = shard.group();
+        this.view = shard.view();
+        this.calls = node.calls();
+        this.senders = shard.senders();
         this.after = after;
-        this.transfer = new LeadershipTransfer(view, batcher, runs, startPatience, this::ask, after);
+        Function<Peer, CompletableFuture<PeerCalls.Running>> runs =
+                heir -> node.peers().runs(heir, group.getUuid()).whenComplete((answer, e) -> senders.hurry());
+        this.transfer =
+                new LeadershipTransfer(view, batcher, runs, node.settings().startPatience(), this::ask, after);
     }
 
     @Override
@@ -79,6 +78,9 @@ final class RatisMembership implements Membership, Candidacy.Elections {
             return CompletableFuture.completedFuture(null);
         }
         List<Peer> wanted = new ArrayList<>(view.peers());
+        if (!peer.role().votes() && wanted.contains(peer.withRole(Role.VOTER))) {
+            return refuse(peer.id() + " votes; to make it an observer, remove it and add it again");
+        }
         wanted.removeIf(member -> member.id().equals(peer.id()));
         for (Peer member : wanted) {
             if (member.id().node().equals(peer.id().node())) {
@@ -107,6 +109,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
         if (wanted.stream().noneMatch(peer -> peer.role().votes())) {
             return refuse("the shard would be left without a voter");
         }
+        senders.markMembersCaughtUp();
         RaftConfiguration now;
         try {
             now = view.division().getRaftConf();

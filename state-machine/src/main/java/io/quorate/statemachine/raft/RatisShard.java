@@ -94,15 +94,7 @@ final class RatisShard implements HostedShard, GroupEvents {
                 campaign::against);
         Executor workers = shared.executors().workers();
         Duration election = shared.settings().electionTimeoutMax();
-        this.membership = new RatisMembership(
-                shared.server(),
-                group,
-                view,
-                shared.calls(),
-                appends.batcher(),
-                heir -> shared.peers().runs(heir, descriptor.groupId()).whenComplete((runs, e) -> senders.hurry()),
-                shared.settings().startPatience(),
-                workers);
+        this.membership = new RatisMembership(context, appends.batcher(), workers);
         this.candidacy = new Candidacy(
                 descriptor.shard(),
                 membership,

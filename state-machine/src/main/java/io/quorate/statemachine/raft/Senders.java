@@ -1,6 +1,8 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.Thrift.Progress;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,8 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the senders from one shard's leader to its followers ({@link PromptAppenders}) have in common. Thread-safe. */
 final class Senders {
@@ -17,6 +24,8 @@ final class Senders {
     interface Sender extends LogAppender {
         Progress progress();
     }
+
+    private static final Logger log = LoggerFactory.getLogger(Senders.class);
 
     /** For so many delays nothing is held back: who has waited for a follower is likely to do so again. */
     private static final int HURRIED_DELAYS = 10;
@@ -78,6 +87,33 @@ final class Senders {
     private static boolean isVoterBehind(Sender sender) {
         return sender.getServer().getRaftConf().getPeer(sender.getFollowerId()) != null
                 && sender.getFollower().getMatchIndex() < sender.getRaftLog().getNextIndex() - 1;
+    }
+
+    /**
+     * To be called before members change. Ratis takes who came in as a listener, or whose sender was restarted, for a newcomer as long as this
+     * replica leads ({@code LeaderStateImpl.checkStaging}, 3.3.0). While the next one is brought up to date its answers would commit nothing,
+     * it would be waited for, and if that change failed it would be sent nothing any more.
+     */
+    void markMembersCaughtUp() {
+        for (Sender sender : running) {
+            RaftServer.Division division = sender.getServer();
+            synchronized (division) { // as Ratis, where it looks at newcomers
+                if (division.getRaftConf().getPeer(sender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                        != null) {
+                    markCaughtUp(sender.getFollower());
+                }
+            }
+        }
+    }
+
+    private static void markCaughtUp(FollowerInfo follower) {
+        try {
+            Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
+            catchUp.setAccessible(true);
+            catchUp.invoke(follower);
+        } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+            log.warn("Ratis is built otherwise than known: transfer leadership between two changes of members", e);
+        }
     }
 
     boolean isHurried() {

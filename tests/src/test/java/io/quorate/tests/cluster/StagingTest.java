@@ -1,9 +1,11 @@
 package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -29,6 +31,31 @@ class StagingTest {
     private static Committed append(HostedShard leader, String text, WriteConcern concern, Duration timeout) {
         return (Committed) leader.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text)), concern, timeout)
                 .join();
+    }
+
+    @Test
+    void whoCameAsAnObserverCommitsEntriesWhileTheNextIsBroughtUpToDate() {
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            HostedShard leader = cluster.leader(shard);
+            append(leader, "alone", WriteConcern.ALL, PATIENCE);
+            Peer second = cluster.define("n2");
+            cluster.start("n2");
+            cluster.open("n2", shard);
+            leader.membership().put(second.withRole(Role.OBSERVER), PATIENCE).join();
+            leader.membership().put(second, PATIENCE).join();
+            assertThatThrownBy(leader.membership().put(second.withRole(Role.OBSERVER), PATIENCE)::join)
+                    .hasMessageContaining("remove it and add it again");
+
+            CompletableFuture<Void> neverStarted = leader.membership().put(cluster.define("n3"), PATIENCE);
+            for (int i = 0; i < 20; i++) {
+                assertThat(append(leader, "both " + i, WriteConcern.MAJORITY, PATIENCE)
+                                .missing())
+                        .isEmpty();
+            }
+            assertThat(neverStarted).isNotDone();
+        }
     }
 
     @Test

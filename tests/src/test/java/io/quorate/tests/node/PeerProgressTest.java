@@ -7,9 +7,12 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.Partition;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.WriteConcern;
 import java.io.IOException;
@@ -19,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +36,8 @@ class PeerProgressTest {
     private static final int APPLY_MILLIS = 20;
     /** What is applied while the last hundred are outstanding does not count. */
     private static final int ENTRIES = 100 + 12_000 / APPLY_MILLIS;
+
+    private final AtomicLong applied = new AtomicLong();
 
     @TempDir
     Path directory;
@@ -74,9 +81,9 @@ class PeerProgressTest {
     }
 
     @Test
-    void aPeerThatComesNearerMayTakeLongerThanTheCommandsPatience() throws IOException {
+    void aPeerObservesUntilItHasAppliedTheLogWhichMayTakeLongerThanTheCommandsPatience() throws IOException {
         try (Nodes nodes =
-                new Nodes(directory, node -> node.equals("n2") ? new Ledger(entry -> rest()) : new Ledger())) {
+                new Nodes(directory, node -> node.equals("n2") ? new Ledger(this::applySlowlyOnce) : new Ledger())) {
             nodes.start("n1");
             nodes.start("n2");
             try (ClusterAdmin admin = nodes.admin();
@@ -92,21 +99,24 @@ class PeerProgressTest {
                                     Nodes.PATIENCE)
                             .join();
                 }
-                long begun = System.nanoTime();
-                hasty.addPeer(SHARD, nodes.address("n2"), true);
-                assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                        .as("entries that each take their time")
-                        .isGreaterThan(BRIEF);
-                assertThat(admin.leader(SHARD).path("peers")).hasSize(2);
+                CompletableFuture<Void> added =
+                        CompletableFuture.runAsync(() -> hasty.addPeer(SHARD, nodes.address("n2"), true));
+                Awaitility.await("half of the log").atMost(Nodes.PATIENCE).until(() -> applied.get() > ENTRIES / 2);
+                assertThat(leader.status().peers())
+                        .extracting(Peer::role)
+                        .containsExactlyInAnyOrder(Role.VOTER, Role.OBSERVER);
+                added.join();
+                assertThat(leader.status().peers()).extracting(Peer::role).containsExactly(Role.VOTER, Role.VOTER);
             }
         }
     }
 
-    private static void rest() {
-        try {
-            Thread.sleep(APPLY_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void applySlowlyOnce(LogEntry entry) {
+        long lsn = entry.lsn().value();
+        if (applied.getAndAccumulate(lsn, Math::max) < lsn) {
+            new CompletableFuture<>()
+                    .completeOnTimeout(lsn, APPLY_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
         }
     }
 }
