@@ -178,8 +178,14 @@ final class ArchiveCommand extends CommandGroup {
                             "kind", piece.kind().name().toLowerCase(Locale.ROOT),
                             "first", piece.first().value(),
                             "last", piece.last().value(),
-                            "fromMillis", piece.fromMillis(),
-                            "toMillis", piece.toMillis(),
+                            "fromMillis",
+                                    manifest.times()
+                                            .of(piece.first(), piece.fromMillis())
+                                            .toEpochMilli(),
+                            "toMillis",
+                                    manifest.times()
+                                            .of(piece.last(), piece.toMillis())
+                                            .toEpochMilli(),
                             "bytes", piece.bytes()))
                     .toList();
             long bytes =

@@ -60,7 +60,7 @@ final class RestoreCommand extends OnOneShard implements Runnable {
             paramLabel = "TIME",
             converter = Converters.Moment.class,
             description =
-                    "Restore nothing later than this, as 2026-12-18T09:59:00Z; by the cluster's time. Default: all.")
+                    "Restore nothing later than this, as 2026-12-18T09:59:00Z; by the clocks of the shard's leaders. Default: all.")
     private Instant time;
 
     @Option(
@@ -85,10 +85,7 @@ final class RestoreCommand extends OnOneShard implements Runnable {
     public void run() {
         Optional<TlsFiles> tls = cluster().tls();
         Archive from = archive.open(place);
-        ArchiveRestore.Until until = new ArchiveRestore.Until(
-                lsn == null ? ArchiveRestore.Until.END.lsn() : lsn,
-                time == null ? ArchiveRestore.Until.END.millis() : time.toEpochMilli());
-        checkPath(from.manifest(), until);
+        ArchiveRestore.Until until = reachable(from.manifest());
         String application = from.manifest().application();
         boolean exists = cluster().admin(output()::progress, this::exists);
         if (exists && !resume) {
@@ -107,13 +104,17 @@ final class RestoreCommand extends OnOneShard implements Runnable {
                         "shard " + shard() + " is restored up to entry " + last + ", and takes writes");
     }
 
-    private void checkPath(ArchiveManifest manifest, ArchiveRestore.Until until) {
+    private ArchiveRestore.Until reachable(ArchiveManifest manifest) {
         if (lsn != null && lsn.compareTo(manifest.end()) > 0) {
             throw new CommandFailure(
                     ExitCode.NOT_FOUND, "the archive can restore " + manifest.range() + ", not entry " + lsn);
         }
         try {
+            ArchiveRestore.Until entry =
+                    lsn == null ? ArchiveRestore.Until.END : new ArchiveRestore.Until(lsn, Long.MAX_VALUE);
+            ArchiveRestore.Until until = time == null ? entry : entry.orAt(time, manifest);
             manifest.path(Lsn.ZERO, until.lsn(), until.millis());
+            return until;
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.NOT_FOUND, e.getMessage(), e);
         }

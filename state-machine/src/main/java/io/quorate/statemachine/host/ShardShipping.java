@@ -28,6 +28,9 @@ public interface ShardShipping {
     /** As {@link io.quorate.wal.log.ReplicatedLog#tail}, with the entries that are the log's own. */
     CompletableFuture<LogSlice> tail(Lsn from, SliceLimits limits, Duration wait);
 
+    /** This node's wall time less the shard's cluster time, in milliseconds; where it does not lead, that of the last entry. */
+    long clockBehindMillis();
+
     /** Sealed segments of the committed log that are kept here for slots, oldest first. */
     List<SealedSegment.Range> keptSegments();
 

@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 /**
  * Cluster time: the last committed one plus this leader's monotonic elapsed time since it began to lead. No jump of a wall clock
  * moves it, and it stands still without a leader. Only the first leader of a shard's life looks at its wall clock, to begin
- * somewhere. Not thread-safe: owned by the batcher's submitting thread.
+ * somewhere. Thread-safe.
  */
 final class ClusterClock {
     private final LongSupplier committedMillis;
@@ -23,7 +23,7 @@ final class ClusterClock {
     }
 
     /** Time to stamp on a batch that is submitted in a term. */
-    long now(long currentTerm) {
+    synchronized long now(long currentTerm) {
         if (currentTerm != term) {
             long committed = committedMillis.getAsLong();
             baseMillis = committed > 0 ? committed : Math.max(1, wallMillis.getAsLong());
@@ -31,5 +31,10 @@ final class ClusterClock {
             term = currentTerm;
         }
         return baseMillis + (nanoTime.getAsLong() - baseNanos) / 1_000_000;
+    }
+
+    /** Wall time less cluster time; that grows until the first batch of a term. */
+    synchronized long behindMillis(long currentTerm) {
+        return wallMillis.getAsLong() - (currentTerm == term ? now(term) : committedMillis.getAsLong());
     }
 }

@@ -26,7 +26,7 @@ import java.util.Optional;
  * @param diskReserveBytes appends are refused when less is free
  * @param tls of all connections; empty is for loopback and trusted networks only
  * @param chunks nodes that hold chunks of striped log
- * @param wallClock asked once in the life of a shard, by its first leader: cluster time begins there and then goes by elapsed time alone
+ * @param wallClock where a shard's cluster time begins, which then goes by elapsed time alone; and by which archives are dated
  */
 public record HostConfig(
         ClusterId cluster,

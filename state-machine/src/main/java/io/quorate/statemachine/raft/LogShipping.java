@@ -72,6 +72,11 @@ final class LogShipping implements ShardShipping {
     }
 
     @Override
+    public long clockBehindMillis() {
+        return appends.clock().behindMillis(shard.epoch());
+    }
+
+    @Override
     public List<SealedSegment.Range> keptSegments() {
         return tailer.keptSegments();
     }

@@ -63,6 +63,10 @@ final class ShardAppends {
         shard.metrics().gauge("batcher.in_flight", batcher::inFlight);
     }
 
+    ClusterClock clock() {
+        return clock;
+    }
+
     /** As {@link io.quorate.statemachine.host.HostedShard#appendAll}. */
     void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
         long deadline = System.nanoTime() + timeout.toNanos();

@@ -4,8 +4,10 @@ import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveDamagedException;
+import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchivePiece.Kind;
+import io.quorate.wal.archive.WallTimes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
@@ -15,6 +17,7 @@ import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +51,16 @@ public final class ArchiveRestore {
     public record Until(Lsn lsn, long millis) {
         /** At the end of the archive. */
         public static final Until END = new Until(new Lsn(Long.MAX_VALUE), Long.MAX_VALUE);
+
+        /**
+         * Stops also behind what was logged up to a moment, by the wall clocks of the leaders.
+         *
+         * @throws IllegalArgumentException if they showed it twice
+         */
+        public Until orAt(Instant moment, ArchiveManifest manifest) {
+            WallTimes.Bound bound = manifest.times().upTo(moment);
+            return new Until(new Lsn(Math.min(lsn.value(), bound.lsn().value())), Math.min(millis, bound.millis()));
+        }
 
         boolean admits(ArchivePiece piece) {
             return piece.last().compareTo(lsn) <= 0 && piece.toMillis() <= millis;

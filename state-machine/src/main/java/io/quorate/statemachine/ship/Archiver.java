@@ -9,6 +9,7 @@ import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.archive.WallTimes;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
@@ -130,7 +131,7 @@ final class Archiver implements Runnable, SlotSender {
         Lsn next = manifest.logEnd().next();
         while (!closed) {
             source.checkLeads();
-            Optional<Gathered> gathered = gather(next);
+            Optional<Gathered> gathered = gather(archive, next);
             if (gathered.isPresent() && !gathered.get().isEmpty()) {
                 if (!write(archive, gathered.get())) {
                     return;
@@ -199,7 +200,7 @@ final class Archiver implements Runnable, SlotSender {
     }
 
     /** Waits for entries, and for some time for more of them. Empty if the log does not reach back that far. */
-    private Optional<Gathered> gather(Lsn from) throws IOException {
+    private Optional<Gathered> gather(Archive archive, Lsn from) throws IOException {
         Gathered gathered = new Gathered();
         Lsn next = from;
         long begin = System.nanoTime();
@@ -212,6 +213,7 @@ final class Archiver implements Runnable, SlotSender {
             }
             List<LogEntry> entries = slice.get().entries();
             if (!entries.isEmpty()) {
+                date(archive, entries);
                 Bytes payload = source.encode(0, entries, target.compression());
                 LogRecord.sessionless(EntryKind.SHIPPED, payload).encoded().writeTo(gathered.records);
                 gathered.first = gathered.first.or(() -> Optional.of(entries.get(0)));
@@ -228,6 +230,23 @@ final class Archiver implements Runnable, SlotSender {
             }
         }
         return closed ? Optional.of(new Gathered()) : Optional.of(gathered);
+    }
+
+    private void date(Archive archive, List<LogEntry> entries) {
+        long epoch = -1;
+        for (LogEntry entry : entries) {
+            if (entry.epoch() != epoch) {
+                epoch = entry.epoch();
+                date(archive, entry.lsn(), epoch, entry.timestampMillis());
+            }
+        }
+    }
+
+    private void date(Archive archive, Lsn lsn, long epoch, long millis) {
+        long behind = source.shard().shipping().clockBehindMillis();
+        archive.date(
+                new WallTimes.Span(lsn, epoch, millis, behind),
+                source.shard().status().epoch());
     }
 
     private String unique() {
@@ -305,6 +324,9 @@ final class Archiver implements Runnable, SlotSender {
         }
         Lsn lsn = copy[0].lsn();
         long time = copy[0].clusterTimeMillis();
+        if (lsn.compareTo(archive.manifest().logEnd()) > 0) {
+            date(archive, lsn, source.shard().status().epoch(), time);
+        }
         return writer.finish(new Archive.Content(lsn, lsn, time, time, copy[0].history()));
     }
 

@@ -7,8 +7,10 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.ship.ArchiveRestore;
+import io.quorate.statemachine.ship.ArchiveRestore.Until;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.archive.ArchiveStore;
@@ -29,11 +31,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +93,43 @@ class ArchiverTest {
                     .isEqualTo(1);
             assertThat(leader.metrics().getNames()).contains("quorate.archive.age.seconds;shard=s1;slot=archive");
         }
+    }
+
+    @Test
+    void aMomentIsFoundBehindADayWithoutALeaderAndAClockThatWentBackByAnHour() throws IOException {
+        Path place = directory.resolve("archive");
+        ArchiveStore store = new DirectoryArchiveStore(place);
+        AtomicLong hoursAhead = new AtomicLong();
+        InstantSource clock = () -> Instant.now().plus(Duration.ofHours(hoursAhead.get()));
+        try (InProcessCluster cluster = new InProcessCluster(
+                        directory.resolve("nodes"), List.of(Ledger::new), config -> config.withWallClock(clock));
+                Shipping shipping = new Shipping(cluster)) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            archiveTo(place, cluster.leader(shard));
+            Lsn good = archived(shipping, cluster.leader(shard));
+            cluster.stop("n1");
+            hoursAhead.set(24);
+            Instant shortlyBefore = clock.instant().minusSeconds(60);
+            cluster.start("n1");
+            Lsn nonsense = archived(shipping, cluster.leader(shard));
+            hoursAhead.set(23);
+            archived(shipping, cluster.leader(shard));
+
+            ArchiveManifest manifest = Archive.find(store).orElseThrow().manifest();
+            Until until = Until.END.orAt(shortlyBefore, manifest);
+            assertThat(until.lsn()).isGreaterThanOrEqualTo(good).isLessThan(nonsense);
+            assertThat(manifest.pieces())
+                    .as("by cluster time alone all would be restored")
+                    .allMatch(piece -> piece.toMillis() < until.millis());
+        }
+    }
+
+    private static Lsn archived(Shipping shipping, HostedShard leader) {
+        Lsn lsn = append(leader, "entry");
+        await().atMost(PATIENCE).until(() -> shipping.progress(leader.descriptor(), SLOT)
+                .filter(now -> now.applied().compareTo(lsn) >= 0)
+                .isPresent());
+        return lsn;
     }
 
     /** Puts the archive in reach, and says where. */

@@ -83,6 +83,11 @@ public final class Archive {
         return manifest;
     }
 
+    /** Notes what the wall clock of the leader of an epoch shows; it is written with the next piece. */
+    public void date(WallTimes.Span seen, long leaderEpoch) {
+        manifest = manifest.with(manifest.times().with(seen, leaderEpoch));
+    }
+
     /** What a piece that is to be written holds. */
     public record Content(Lsn first, Lsn last, long fromMillis, long toMillis, LogHistory history) {}
 

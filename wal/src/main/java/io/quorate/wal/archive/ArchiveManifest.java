@@ -6,7 +6,6 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.LogHistory;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -16,9 +15,10 @@ import java.util.Optional;
  * What an archive has. As text, a line each:
  *
  * <pre>
- * QUORATE-ARCHIVE 1 CRC32C-of-the-rest-in-8-hex-digits
+ * QUORATE-ARCHIVE 2 CRC32C-of-the-rest-in-8-hex-digits
  * shard NAME APPLICATION
  * history HEX                            {@link LogHistory} of the log
+ * clock FIRST EPOCH MILLIS BEHIND-MILLIS {@link WallTimes}; none in version 1, whose cluster times are taken for wall times
  * log FIRST LAST FROM-MILLIS TO-MILLIS BYTES CRC OBJECT 1
  * state LSN LSN MILLIS MILLIS BYTES CRC OBJECTS COUNT
  * </pre>
@@ -28,10 +28,18 @@ import java.util.Optional;
  * @param application of the shard
  * @param history of the log up to its end here
  * @param pieces those of the log one behind the other without a gap, and states among them, in the order in which they were added
+ * @param times at which their entries were logged
  */
 public record ArchiveManifest(
-        long version, ShardId shard, String application, LogHistory history, List<ArchivePiece> pieces) {
-    private static final String MAGIC = "QUORATE-ARCHIVE 1 ";
+        long version,
+        ShardId shard,
+        String application,
+        LogHistory history,
+        List<ArchivePiece> pieces,
+        WallTimes times) {
+    private static final String MAGIC = "QUORATE-ARCHIVE 2 ";
+    private static final String FIRST_MAGIC = "QUORATE-ARCHIVE 1 ";
+    private static final String CLOCK = "clock ";
 
     public ArchiveManifest {
         pieces = List.copyOf(pieces);
@@ -39,7 +47,7 @@ public record ArchiveManifest(
 
     /** Of a shard that has nothing there yet. */
     public static ArchiveManifest empty(ShardId shard, String application) {
-        return new ArchiveManifest(0, shard, application, LogHistory.NONE, List.of());
+        return new ArchiveManifest(0, shard, application, LogHistory.NONE, List.of(), WallTimes.NONE);
     }
 
     /** The last entry that can be restored; 0 if nothing can. */
@@ -64,7 +72,12 @@ public record ArchiveManifest(
         List<ArchivePiece> more = new ArrayList<>(pieces);
         more.add(piece);
         LogHistory longer = now.life() < history.life() ? history : now; // a state may be ahead of the log
-        return new ArchiveManifest(version + 1, shard, application, longer, more);
+        return new ArchiveManifest(version + 1, shard, application, longer, more, times);
+    }
+
+    /** The same version with other times. */
+    ArchiveManifest with(WallTimes dated) {
+        return new ArchiveManifest(version, shard, application, history, pieces, dated);
     }
 
     /** Pieces of the log next to each other that are small, if there are many: to be put together. */
@@ -98,7 +111,7 @@ public record ArchiveManifest(
         List<ArchivePiece> rest = new ArrayList<>(pieces);
         rest.set(rest.indexOf(parts.get(0)), whole);
         rest.removeAll(parts);
-        return new ArchiveManifest(version + 1, shard, application, history, rest);
+        return new ArchiveManifest(version + 1, shard, application, history, rest, times);
     }
 
     /** What is missing between its first and its last entry, in words. */
@@ -132,7 +145,13 @@ public record ArchiveManifest(
                 .toList();
         return rest.size() == pieces.size()
                 ? Optional.empty()
-                : Optional.of(new ArchiveManifest(version + 1, shard, application, history, rest));
+                : Optional.of(new ArchiveManifest(
+                        version + 1,
+                        shard,
+                        application,
+                        history,
+                        rest,
+                        times.from(oldest.get().last())));
     }
 
     /**
@@ -200,8 +219,8 @@ public record ArchiveManifest(
         }
         ArchivePiece first = beginsWithTheLog() ? pieces.get(0) : states.get(0);
         long end = pieces.stream().mapToLong(ArchivePiece::toMillis).max().orElse(0);
-        return "entries " + first.first() + " (" + Instant.ofEpochMilli(first.fromMillis()) + ") to " + end() + " ("
-                + Instant.ofEpochMilli(end) + ")";
+        return "entries " + first.first() + " (" + times.of(first.first(), first.fromMillis()) + ") to " + end() + " ("
+                + times.of(end(), end) + ")";
     }
 
     /** The form that {@link #decode} reads. */
@@ -211,6 +230,10 @@ public record ArchiveManifest(
         text.append("history ")
                 .append(HexFormat.of().formatHex(history.encode().toArray()))
                 .append('\n');
+        for (WallTimes.Span span : times.spans()) {
+            text.append(
+                    CLOCK + span.first() + " " + span.epoch() + " " + span.millis() + " " + span.behindMillis() + "\n");
+        }
         for (ArchivePiece piece : pieces) {
             text.append(String.format(
                     "%s %d %d %d %d %d %08x %s %d%n",
@@ -232,8 +255,9 @@ public record ArchiveManifest(
     static ArchiveManifest decode(long version, Bytes bytes) {
         String text = bytes.utf8();
         int line = text.indexOf('\n');
-        if (!text.startsWith(MAGIC) || line < 0) {
-            throw new CorruptFormatException("it is no manifest of version 1; is it of a newer build, or encrypted?");
+        if (!(text.startsWith(MAGIC) || text.startsWith(FIRST_MAGIC)) || line < 0) {
+            throw new CorruptFormatException(
+                    "it is no manifest of version 1 or 2; is it of a newer build, or encrypted?");
         }
         String body = text.substring(line + 1);
         if (!text.substring(MAGIC.length(), line)
@@ -245,12 +269,30 @@ public record ArchiveManifest(
             String[] shard = lines.get(0).split(" ");
             LogHistory history = LogHistory.decode(
                     Bytes.wrap(HexFormat.of().parseHex(lines.get(1).split(" ")[1])));
-            List<ArchivePiece> pieces =
-                    lines.stream().skip(2).map(ArchiveManifest::piece).toList();
-            return new ArchiveManifest(version, new ShardId(shard[1]), shard[2], history, pieces);
+            List<ArchivePiece> pieces = lines.stream()
+                    .skip(2)
+                    .filter(one -> text.startsWith(FIRST_MAGIC) || !one.startsWith(CLOCK))
+                    .map(ArchiveManifest::piece)
+                    .toList();
+            List<WallTimes.Span> spans = text.startsWith(FIRST_MAGIC)
+                    ? List.of(new WallTimes.Span(new Lsn(1), 0, 0, 0))
+                    : lines.stream()
+                            .filter(one -> one.startsWith(CLOCK))
+                            .map(ArchiveManifest::span)
+                            .toList();
+            return new ArchiveManifest(version, new ShardId(shard[1]), shard[2], history, pieces, new WallTimes(spans));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new CorruptFormatException("it cannot be understood: " + e.getMessage(), e);
         }
+    }
+
+    private static WallTimes.Span span(String line) {
+        String[] words = line.split(" ");
+        return new WallTimes.Span(
+                new Lsn(Long.parseLong(words[1])),
+                Long.parseLong(words[2]),
+                Long.parseLong(words[3]),
+                Long.parseLong(words[4]));
     }
 
     private static ArchivePiece piece(String line) {

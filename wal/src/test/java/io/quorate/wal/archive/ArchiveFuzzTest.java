@@ -1,5 +1,6 @@
 package io.quorate.wal.archive;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.topology.ShardId;
@@ -7,10 +8,12 @@ import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Fuzz;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AfterProperty;
@@ -29,6 +32,7 @@ class ArchiveFuzzTest {
         directory = Files.createTempDirectory("archive");
         store = new DirectoryArchiveStore(directory);
         Archive archive = Archive.open(store, new ShardId("s1"), "kv");
+        archive.date(new WallTimes.Span(new Lsn(1), 1, 1, -7), 1);
         ArchiveTest.addLog(archive, "a", 1, 3);
         ArchiveTest.addState(archive, "b", 3);
         sealed().putIfAbsent("sealed", Bytes.utf8("content"));
@@ -76,6 +80,19 @@ class ArchiveFuzzTest {
         assertRefused(MANIFEST, new Fuzz(seed).broken(store.get(MANIFEST)), this::verify);
     }
 
+    @Example
+    void aManifestOfTheFirstVersionIsDatedByClusterTime() throws IOException {
+        String body = store.get(MANIFEST).utf8().replaceAll("(QUORATE-ARCHIVE|clock) .*\n", "");
+        ArchiveManifest old = ArchiveManifest.decode(
+                2,
+                Bytes.utf8(String.format(
+                        "QUORATE-ARCHIVE 1 %08x\n%s", Bytes.utf8(body).crc32c(), body)));
+        ArchiveManifest dated = Archive.find(store).orElseThrow().manifest();
+        assertThat(old.pieces()).isEqualTo(dated.pieces());
+        assertThat(old.times().of(new Lsn(2), 20).toEpochMilli()).isEqualTo(20);
+        assertThat(dated.times().of(new Lsn(2), 20).toEpochMilli()).isEqualTo(13);
+    }
+
     @Property
     void aBrokenManifestWithTheRightChecksumIsReadOrRefused(@ForAll long seed) throws IOException {
         String whole = store.get(MANIFEST).utf8();
@@ -83,7 +100,7 @@ class ArchiveFuzzTest {
                 .broken(Bytes.utf8(whole.substring(whole.indexOf('\n') + 1)))
                 .utf8();
         Bytes forged = Bytes.utf8(
-                String.format("QUORATE-ARCHIVE 1 %08x\n%s", Bytes.utf8(body).crc32c(), body));
+                String.format("QUORATE-ARCHIVE 2 %08x\n%s", Bytes.utf8(body).crc32c(), body));
         // also by the store itself: a name may have become that of a directory
         Fuzz.readsOrRefuses(() -> with(MANIFEST, forged, this::verify), IOException.class);
     }
