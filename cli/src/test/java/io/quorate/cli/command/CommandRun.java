@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import picocli.CommandLine;
 
 /** What a command printed and how it ended, run within the test's JVM. */
 record CommandRun(int status, String out, String err) {
     static CommandRun of(String... args) {
+        return in(Main.commandLine(), args);
+    }
+
+    static CommandRun in(CommandLine tree, String... args) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int status = Main.commandLine(new PrintWriter(out, true), new PrintWriter(err, true))
+        int status = tree.setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
                 .execute(args);
         return new CommandRun(status, out.toString(), err.toString());
     }

@@ -163,6 +163,9 @@ class OptionValuesTest {
             Map.entry("quorate log append", List.of("--input", "pom.xml")),
             Map.entry("quorate kv cas", List.of("--expect-absent", "--remove")));
 
+    /** Making it takes far longer than a refusal. */
+    private static final CommandLine TREE = Main.commandLine();
+
     /** All bad values at the first command that has the option, one of them at each other. */
     static Stream<Arguments> badValues() {
         Set<String> met = new HashSet<>();
@@ -234,7 +237,7 @@ class OptionValuesTest {
     @ParameterizedTest(name = "{0} {1}={2}")
     @MethodSource("badValues")
     void aValueThatCannotBeIsRefusedWithTheOptionsName(String command, String name, String value, List<String> args) {
-        CommandRun run = CommandRun.of(args.toArray(String[]::new));
+        CommandRun run = CommandRun.in(TREE, args.toArray(String[]::new));
         assertThat(run.status()).as(args + " " + run).isEqualTo(ExitCode.USAGE.status());
         assertThat(run.err())
                 .as(args.toString())

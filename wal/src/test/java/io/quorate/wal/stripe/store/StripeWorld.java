@@ -30,8 +30,7 @@ import java.util.random.RandomGenerator;
 
 /** A shard's log and nodes with simulated disks, and clients of which each may die at any of its calls, before or after it took effect. */
 final class StripeWorld {
-    /** Among equals this one takes nodes in the order of their names. */
-    private UUID group = new UUID(17, 17);
+    private final UUID group = new UUID(17, 17);
 
     private final RandomGenerator random;
     private final StripedObjects objects = new StripedObjects();
@@ -88,11 +87,6 @@ final class StripeWorld {
     Turns turns() {
         client();
         return new Turns(last, last, 0);
-    }
-
-    /** Before anything is written. */
-    void belongTo(UUID other) {
-        group = other;
     }
 
     /** Whether questions to the log fail. */
