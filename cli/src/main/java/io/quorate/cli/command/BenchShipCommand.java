@@ -68,12 +68,15 @@ final class BenchShipCommand implements Callable<Integer> {
     private Compression compression;
 
     @Mixin
+    private BatchOptions batches;
+
+    @Mixin
     private BenchNodes nodes;
 
     @Override
     public Integer call() {
         ShipBenchmark benchmark = new ShipBenchmark(
-                new ShipBenchmark.Load(entries, valueBytes, rounds, duration, compression),
+                new ShipBenchmark.Load(entries, valueBytes, rounds, duration, compression, batches.batching()),
                 nodes.arguments(),
                 output::progress);
         ShipReport report = BenchNodes.measure(() -> benchmark.run(nodes.directory("ship"), nodes.keep()));

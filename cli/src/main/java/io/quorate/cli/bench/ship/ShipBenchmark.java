@@ -15,6 +15,7 @@ import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.statemachine.ship.Batching;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -56,7 +57,8 @@ public final class ShipBenchmark {
      * @param valueBytes of each entry
      * @param duration how long the primary is written to in the end
      */
-    public record Load(long entries, int valueBytes, int rounds, Duration duration, Compression compression) {}
+    public record Load(
+            long entries, int valueBytes, int rounds, Duration duration, Compression compression, Batching batching) {}
 
     /** @param jvmArgs of each node */
     public ShipBenchmark(Load load, List<String> jvmArgs, Consumer<String> progress) {
@@ -100,7 +102,8 @@ public final class ShipBenchmark {
             attachPaused(
                     admin,
                     copy(round),
-                    new ShipTarget(List.of(address), Optional.of(standby), load.compression()).toString());
+                    new ShipTarget(List.of(address), Optional.of(standby), load.compression(), load.batching())
+                            .toString());
         }
         attachPaused(
                 admin,

@@ -44,10 +44,8 @@ public record WalBenchmark(
     private static final LogIdentity IDENTITY =
             new LogIdentity(new ClusterId(new UUID(1, 1)), new ShardId("bench"), Generation.FIRST);
     private static final SliceLimits SLICE = new SliceLimits(10_000, 1 << 20);
-    /** Zeros that the bare loop writes ahead, as the log does. */
+    /** Zeros that the loop of records alone writes ahead, as the log does. */
     private static final int AHEAD_BYTES = 256 << 10;
-
-    private static final String BARE = "bare";
 
     /** Leaves nothing in the directory, which is made. */
     public WalReport run(Path directory) throws IOException, InterruptedException {
@@ -75,19 +73,19 @@ public record WalBenchmark(
 
     private WalReport.Appends appends(Path path) throws IOException, InterruptedException {
         DurableFiles.createDirectories(path);
-        CountingDirectory directory = new CountingDirectory(path);
-        double seconds = duration.toNanos() / 1e9;
+        TracedDirectory directory = new TracedDirectory(path);
+        long begin = System.nanoTime();
         long appended;
         try (SegmentedLog log = SegmentedLog.open(directory, IDENTITY, LogLimits.DEFAULT)) {
-            directory.syncs().set(0);
             appended = write(log);
         }
-        long syncs = directory.syncs().get();
-        double perSync = (double) appended / syncs;
+        double seconds = (System.nanoTime() - begin) / 1e9;
+        double bare = appended / directory.trace().secondsToRepeat(directory.files());
+        double perSync = (double) appended / directory.trace().syncs();
         int bytes = (int) Math.round(perSync * record().length());
-        double bare = bareSyncs(directory.files(), bytes) * perSync;
+        double unframed = unframedSyncs(directory.files(), bytes) * perSync / (duration.toNanos() / 1e9);
         DurableFiles.deleteTree(path);
-        return new WalReport.Appends(appended / seconds, perSync, bare / seconds);
+        return new WalReport.Appends(appended / seconds, perSync, bare, unframed);
     }
 
     private long write(SegmentedLog log) throws IOException, InterruptedException {
@@ -116,13 +114,13 @@ public record WalBenchmark(
         }
     }
 
-    private long bareSyncs(Directory directory, int bytes) throws IOException {
+    private long unframedSyncs(Directory directory, int bytes) throws IOException {
         byte[] zeros = new byte[AHEAD_BYTES];
         byte[] content = new byte[bytes];
         Arrays.fill(content, (byte) 'x');
         long syncs = 0;
         long allocated = 0;
-        try (BlockFile file = directory.create(BARE)) {
+        try (BlockFile file = directory.create("unframed")) {
             long end = System.nanoTime() + duration.toNanos();
             for (long at = 0; System.nanoTime() < end; at += bytes) {
                 if (at + bytes > allocated) {

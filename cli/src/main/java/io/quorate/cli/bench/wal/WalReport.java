@@ -19,9 +19,10 @@ public record WalReport(
      *
      * @param perSecond entries that were appended
      * @param perSync entries that shared an fsync
-     * @param barePerSecond the same number of bytes in as many writes, with an fsync behind each, in entries
+     * @param barePerSecond one thread that makes the log's very writes and fsyncs again, in entries
+     * @param unframedPerSecond one that writes the records alone, without frames and sync marks, as many to an fsync
      */
-    public record Appends(double perSecond, double perSync, double barePerSecond) {
+    public record Appends(double perSecond, double perSync, double barePerSecond, double unframedPerSecond) {
         double ratio() {
             return perSecond / barePerSecond;
         }
@@ -43,11 +44,12 @@ public record WalReport(
         for (Appends round : appends) {
             text.append(String.format(
                     Locale.ROOT,
-                    "append: %,.0f/s, %.1f an fsync; bare loop %,.0f/s; ratio %.2f%n",
+                    "append: %,.0f/s, %.1f an fsync; bare loop %,.0f/s; ratio %.2f; to records alone %.2f%n",
                     round.perSecond,
                     round.perSync,
                     round.barePerSecond,
-                    round.ratio()));
+                    round.ratio(),
+                    round.perSecond / round.unframedPerSecond));
         }
         return text
                 + String.format(

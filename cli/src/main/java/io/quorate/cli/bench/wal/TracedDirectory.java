@@ -6,12 +6,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
-/** A directory whose files count the times that they are synced. */
-record CountingDirectory(Directory files, AtomicLong syncs) implements Directory {
-    CountingDirectory(Path path) {
-        this(Directory.onDisk(path), new AtomicLong());
+/** A directory whose files note how they are written and synced. */
+record TracedDirectory(Directory files, DiskTrace trace) implements Directory {
+    TracedDirectory(Path path) {
+        this(Directory.onDisk(path), new DiskTrace());
     }
 
     @Override
@@ -26,12 +25,13 @@ record CountingDirectory(Directory files, AtomicLong syncs) implements Directory
 
     @Override
     public BlockFile create(String name) throws IOException {
-        return new CountingFile(files.create(name));
+        trace.created();
+        return new TracedFile(files.create(name));
     }
 
     @Override
     public BlockFile open(String name) throws IOException {
-        return new CountingFile(files.open(name));
+        return new TracedFile(files.open(name));
     }
 
     @Override
@@ -49,10 +49,10 @@ record CountingDirectory(Directory files, AtomicLong syncs) implements Directory
         files.sync();
     }
 
-    private final class CountingFile implements BlockFile {
+    private final class TracedFile implements BlockFile {
         private final BlockFile file;
 
-        CountingFile(BlockFile file) {
+        TracedFile(BlockFile file) {
             this.file = file;
         }
 
@@ -68,6 +68,7 @@ record CountingDirectory(Directory files, AtomicLong syncs) implements Directory
 
         @Override
         public void write(byte[] bytes, int from, int length, long offset) throws IOException {
+            trace.wrote(offset, length);
             file.write(bytes, from, length, offset);
         }
 
@@ -78,7 +79,7 @@ record CountingDirectory(Directory files, AtomicLong syncs) implements Directory
 
         @Override
         public void sync() throws IOException {
-            syncs.incrementAndGet();
+            trace.synced();
             file.sync();
         }
 
