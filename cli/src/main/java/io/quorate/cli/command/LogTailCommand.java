@@ -2,6 +2,7 @@ package io.quorate.cli.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.logapp.LogPage;
+import io.quorate.statemachine.subscribe.SameShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -31,7 +32,7 @@ import picocli.CommandLine.Spec;
                     + " --json, one object with the array 'entries' and 'next', the LSN to read on from.",
             "",
             "--follow goes on with what is appended, until it is interrupted: over failovers and restarts, which it tells on standard"
-                    + " error. With --json it prints an object for each entry, a line each."
+                    + " error. With --json it prints an object for each entry, a line each. It fails once the shard is removed, also if another gets its name."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -43,6 +44,9 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     private static final Duration LONG_POLL = Duration.ofSeconds(2);
     /** Of one read that is repeated anyway. */
     private static final Duration FOLLOW_PATIENCE = Duration.ofSeconds(5);
+
+    /** While nothing comes, which is also how a shorter log under the same name looks. */
+    private static final Duration COMPARE_EACH = Duration.ofSeconds(1);
 
     @Spec
     private CommandSpec spec;
@@ -75,6 +79,8 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
 
     /** Printed and not told to the slot's place yet. */
     private int entries;
+
+    private long comparedNanos = System.nanoTime();
 
     private final Outage outage = new Outage("log tail");
     /** By the latest search. */
@@ -128,9 +134,13 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         return framed ? EntryPrinter.frames(out) : EntryPrinter.lines(out, lsn, EntryText.of(found.application()));
     }
 
-    private EntrySource source(ShardDescriptor found) {
+    private Duration patience() {
         boolean shorter = follow && FOLLOW_PATIENCE.compareTo(cluster().timeout()) < 0;
-        Duration patience = shorter ? FOLLOW_PATIENCE : cluster().timeout();
+        return shorter ? FOLLOW_PATIENCE : cluster().timeout();
+    }
+
+    private EntrySource source(ShardDescriptor found) {
+        Duration patience = patience();
         Duration half = patience.dividedBy(2);
         Duration wait = LONG_POLL.compareTo(half) < 0 ? LONG_POLL : half;
         return EntrySource.of(found, cluster(), patience, follow ? wait : Duration.ZERO);
@@ -141,7 +151,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         EntrySource source = source(first);
         try {
             while (true) {
-                Optional<LogPage> page = read(source, place);
+                Optional<LogPage> page = read(source, first);
                 if (page.isEmpty()) {
                     Optional<ShardDescriptor> again = findAgain();
                     if (again.isPresent()) {
@@ -175,11 +185,15 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     }
 
     /** Empty if it failed for a reason that passes, and somebody waits. */
-    private Optional<LogPage> read(EntrySource source, Optional<SlotPlace> place) throws InterruptedException {
+    private Optional<LogPage> read(EntrySource source, ShardDescriptor first) throws InterruptedException {
         try {
             LogPage page = source.read(next);
-            if (!page.next().equals(next)) {
-                place.ifPresent(SlotPlace::requireSameShard);
+            if (!page.next().equals(next) || System.nanoTime() - comparedNanos >= COMPARE_EACH.toNanos()) {
+                cluster().admin(trouble -> {}, patience(), admin -> {
+                    SameShard.require(admin, first);
+                    return first;
+                });
+                comparedNanos = System.nanoTime();
             }
             if (outage.isOver()) {
                 output().note("log tail: goes on from lsn " + next

@@ -67,7 +67,7 @@ final class SlotPlace {
     }
 
     /** As {@link SameShard#require}. */
-    void requireSameShard() {
+    private void requireSameShard() {
         cluster.admin(trouble -> {}, admin -> {
             SameShard.require(admin, descriptor);
             return descriptor;

@@ -11,9 +11,10 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A reader by a slot, whose shard is made anew between two of its reads. */
+/** A reader, by a slot or without, whose shard is made anew between two of its reads. */
 class RemovedSlotTest {
     @TempDir
     private Path directory;
@@ -25,34 +26,45 @@ class RemovedSlotTest {
     }
 
     @Test
+    @Timeout(120)
     void logTailPrintsNothingOfAnotherShardOfThatName() throws IOException {
         try (LocalNodes nodes = new LocalNodes(directory, 1, "")) {
             nodes.start(1);
             String at = " --server " + nodes.address(1);
             run("init" + at);
             create("former\n", at);
-            StringWriter out = new StringWriter();
-            Writer reader = new FilterWriter(out) {
-                @Override
-                public void write(String text, int offset, int length) throws IOException {
-                    super.write(text, offset, length);
-                    if (text.contains("former")) {
-                        run("shards remove events --yes" + at);
-                        create("present\n".repeat(20), at);
-                    } else if (text.contains("present")) {
-                        throw new IOException("ends the command, which would follow for ever");
-                    }
-                }
-            };
-            StringWriter err = new StringWriter();
-
-            int status = Main.commandLine(new PrintWriter(reader, true), new PrintWriter(err, true))
-                    .execute(("log tail events --slot reader --follow --json --timeout 60s" + at).split(" "));
-
-            assertThat(out.toString() + err)
-                    .contains("former", "was removed with its slots")
-                    .doesNotContain("present");
-            assertThat(status).isEqualTo(ExitCode.NOT_FOUND.status());
+            assertEndsOnceReplaced("present\n".repeat(20), " --slot reader", at);
+            replace("former\n", at);
+            assertEndsOnceReplaced("present\n", "", at); // never as long as the former
         }
+    }
+
+    private void replace(String entries, String at) throws IOException {
+        run("shards remove events --yes" + at);
+        create(entries, at);
+    }
+
+    private void assertEndsOnceReplaced(String entries, String options, String at) {
+        StringWriter out = new StringWriter();
+        Writer reader = new FilterWriter(out) {
+            @Override
+            public void write(String text, int offset, int length) throws IOException {
+                super.write(text, offset, length);
+                if (text.contains("former")) {
+                    replace(entries, at);
+                } else if (text.contains("present")) {
+                    throw new IOException("ends the command, which would follow for ever");
+                }
+            }
+        };
+        StringWriter err = new StringWriter();
+
+        int status = Main.commandLine(new PrintWriter(reader, true), new PrintWriter(err, true))
+                .execute(("log tail events --follow --json --timeout 60s" + options + at).split(" "));
+
+        assertThat(out.toString() + err)
+                .contains("former", "was removed with its slots")
+                .doesNotContain("present");
+        assertThat(status).isEqualTo(ExitCode.NOT_FOUND.status());
     }
 }
