@@ -2,8 +2,12 @@ package io.quorate.cli.command;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.kv.KvCommand.Delete;
+import io.quorate.statemachine.kv.KvCommand.Put;
+import io.quorate.statemachine.kv.KvCommand.Write;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.statemachine.subscribe.KvFilter;
 import io.quorate.statemachine.subscribe.KvMirror;
 import io.quorate.statemachine.subscribe.SameShard;
 import io.quorate.statemachine.subscribe.Subscription;
@@ -28,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Unlike a standby the other shard takes writes. Nothing is lost or done twice, wherever and whenever this command is started again; a"
                     + " second one of the same name is told to end. Two shards may mirror each other, if each key is written on one side only; what came from one goes no"
-                    + " further, also not to a third.",
+                    + " further, also not to a third. Keys that are written with conditions may skip values, and be ahead of others until it has caught up.",
             "",
             "Begins with what changes from now on: the shard gets a replication slot, which keeps the log until the other side has it. Where it"
                     + " stands is kept there, under keys that begin with " + KvMirror.POSITIONS + "."
@@ -61,6 +65,13 @@ final class MirrorCommand extends OnOneShard implements Runnable {
     private String prefix;
 
     @Option(
+            names = "--operation",
+            paramLabel = "KIND",
+            defaultValue = "all",
+            description = "Only such writes: put (nothing is removed there), delete, or all. Default: ${DEFAULT-VALUE}")
+    private Writes operation;
+
+    @Option(
             names = "--name",
             paramLabel = "NAME",
             defaultValue = "mirror",
@@ -70,6 +81,19 @@ final class MirrorCommand extends OnOneShard implements Runnable {
 
     @Option(names = "--once", description = "End as soon as the other side has everything.")
     private boolean once;
+
+    /** Kinds of writes. */
+    enum Writes {
+        PUT(Put.class),
+        DELETE(Delete.class),
+        ALL(Write.class);
+
+        private final Class<? extends Write> type;
+
+        Writes(Class<? extends Write> type) {
+            this.type = type;
+        }
+    }
 
     @Override
     public void run() {
@@ -117,7 +141,7 @@ final class MirrorCommand extends OnOneShard implements Runnable {
                         from.groupId(),
                         KvClient.of(there.shard(target)),
                         name,
-                        Bytes.utf8(prefix));
+                        new KvFilter(operation.type, Bytes.utf8(prefix)));
                 Subscription subscription = new Subscription(admin, shard(), name, entry -> true, mirror);
                 SameShard.require(admin, from); // as before an outage
                 boolean any;

@@ -67,6 +67,11 @@ class MirrorCommandTest {
             run(back);
             assertThat(lsn("a", at)).as("nothing is told of for ever").isEqualTo(a + 1); // the slot, created again
             assertThat(lsn("b", at)).isEqualTo(b + 1);
+
+            run("kv put a a/3 three" + at);
+            run("kv delete a a/1" + at);
+            run(there + " --operation put");
+            assertThat(keys("b", at)).containsOnlyKeys("a/1", "a/3", "b/1");
         }
     }
 }

@@ -72,6 +72,7 @@ class OptionValuesTest {
             Map.entry("--slot", NAMES),
             Map.entry("--name", NAMES),
             Map.entry("--as", NAMES),
+            Map.entry("--operation", List.of("get", "")),
             Map.entry("--into", NAMES),
             Map.entry("--compress", List.of("gzip", "")),
             Map.entry("--save", FILES_TO_WRITE),

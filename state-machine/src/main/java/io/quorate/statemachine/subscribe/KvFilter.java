@@ -23,19 +23,24 @@ public record KvFilter(Class<? extends KvCommand.Write> operation, Bytes prefix)
 
     @Override
     public boolean test(LogEntry entry) {
-        return writesOf(entry).stream().anyMatch(write -> operation.isInstance(write) && begins(write.key(), prefix));
+        return transactionOf(entry).writes().stream().anyMatch(this::wants);
     }
 
-    static List<KvCommand.Write> writesOf(LogEntry entry) {
+    boolean wants(KvCommand.Write write) {
+        return operation.isInstance(write) && begins(write.key(), prefix);
+    }
+
+    /** A single write is one without conditions. */
+    static KvCommand.Transaction transactionOf(LogEntry entry) {
         KvCommand command;
         try {
             command = KvCommand.decode(entry.payload());
         } catch (CorruptFormatException e) {
-            return List.of(); // the application refused it
+            return KvCommand.transaction().build(); // the application refused it
         }
         return command instanceof KvCommand.Transaction transaction
-                ? transaction.writes()
-                : List.of((KvCommand.Write) command);
+                ? transaction
+                : new KvCommand.Transaction(List.of(), List.of((KvCommand.Write) command));
     }
 
     static boolean begins(Bytes key, Bytes with) {

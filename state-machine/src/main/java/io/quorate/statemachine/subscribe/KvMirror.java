@@ -1,18 +1,20 @@
 package io.quorate.statemachine.subscribe;
 
 import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.kv.KvCommand.Write;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,13 +22,20 @@ import java.util.concurrent.CompletableFuture;
  * Keeps keys of a key-value shard the same in another one, which has keys of its own besides: what is put under them there is written over with
  * the next change here.
  *
- * <p>Each change of the position is one transaction with the keys that changed up to it, and holds only if the position is what it was; so nothing
- * is lost or done twice, also with two mirrors of one name. Only what an entry really wrote is copied: a value that was written over meanwhile
- * comes with the later entry.
+ * <p>Entries are applied in their order, whole and once: in one transaction with the position behind them, which holds only if the position is
+ * what it was; so also with two mirrors of one name. There are two exceptions, behind which the keys are the same again once the mirror has
+ * caught up:
+ *
+ * <ul>
+ *   <li>The log does not say whether conditions held. If <em>all</em> keys that an entry with conditions writes are absent or written over by
+ *       the time it is read, nothing else does. Then a key that it puts gets its present value, if it has one, and a key that it removes is
+ *       removed if it is absent. These keys are ahead of the others, are not of one moment, and may go back with the entries in between.
+ *   <li>An entry that writes more than 200 KiB comes in parts, which are written again behind a crash between them.
+ * </ul>
  *
  * <p>Two shards may mirror each other: an entry that a mirror wrote is known by the position in it, and goes no further, also not to a third shard.
- * Let each side write keys of its own. A key that is written on both sides may end up different, and a conditional removal that did not come about
- * since the key was not there removes it on the other side.
+ * Let each side write keys of its own. A key that is written on both sides may end up different; by the first exception a write counts for that
+ * even if its conditions failed.
  */
 public final class KvMirror implements Subscriber {
     /** Keys of positions begin with it; nobody else's should. */
@@ -36,13 +45,16 @@ public final class KvMirror implements Subscriber {
 
     /** Of one transaction, so that it fits with the smallest limits. */
     private static final int MOST_BYTES = 200 << 10;
+
+    /** Around key and value in a transaction. */
+    private static final int WRITE_BYTES = 7;
     /** Entries of other mirrors after which the position is stored all the same, so that the log can go. */
     private static final int MOST_PASSED = 5_000;
 
     private final KvClient from;
     private final UUID source;
     private final KvClient to;
-    private final Bytes prefix;
+    private final KvFilter filter;
     private final Bytes positionKey;
     private Optional<Bytes> position;
     private int passed;
@@ -51,14 +63,14 @@ public final class KvMirror implements Subscriber {
      * @param from the shard whose keys are wanted
      * @param source id of that shard's group: a shard that was made anew under its name is another one
      * @param name of the mirror, the same after a restart
-     * @param prefix of the keys that are wanted; empty for all
+     * @param filter the writes that are wanted, also within a transaction
      * @throws IllegalStateException if a mirror of that name followed another shard
      */
-    public KvMirror(KvClient from, UUID source, KvClient to, String name, Bytes prefix) {
+    public KvMirror(KvClient from, UUID source, KvClient to, String name, KvFilter filter) {
         this.from = from;
         this.source = source;
         this.to = to;
-        this.prefix = prefix;
+        this.filter = filter;
         this.positionKey = Bytes.utf8(POSITIONS + name);
         this.position = to.get(positionKey).map(KvEntry::value);
         if (position.isPresent() && !position.get().utf8().endsWith(" " + source)) {
@@ -87,18 +99,17 @@ public final class KvMirror implements Subscriber {
         return Bytes.utf8(lsn + " " + source);
     }
 
-    /** What users' entries write, by key: the entries that put a value, and 0 for those that remove it. */
-    private Map<Bytes, Set<Long>> changes(List<LogEntry> entries) {
-        Map<Bytes, Set<Long>> changes = new LinkedHashMap<>();
+    /** Of users' entries that write something wanted, and are not there yet. */
+    private List<KvChange> changes(List<LogEntry> entries) {
+        long had = position().value(); // a call that failed may have written some
+        List<KvChange> changes = new ArrayList<>();
         for (LogEntry entry : entries) {
-            List<KvCommand.Write> writes = KvFilter.writesOf(entry);
+            KvChange change = KvChange.of(entry);
+            List<Write> writes = change.command().writes();
             boolean isMirrors = writes.stream().anyMatch(write -> KvFilter.begins(write.key(), POSITION_PREFIX));
             passed += isMirrors ? 1 : MOST_PASSED;
-            for (KvCommand.Write write : isMirrors ? List.<KvCommand.Write>of() : writes) {
-                if (KvFilter.begins(write.key(), prefix)) {
-                    changes.computeIfAbsent(write.key(), key -> new HashSet<>())
-                            .add(write instanceof KvCommand.Put ? entry.lsn().value() : 0L);
-                }
+            if (!isMirrors && change.lsn() > had && writes.stream().anyMatch(filter::wants)) {
+                changes.add(change);
             }
         }
         return changes;
@@ -106,38 +117,49 @@ public final class KvMirror implements Subscriber {
 
     @Override
     public void take(List<LogEntry> entries, Lsn upTo) {
-        Map<Bytes, Set<Long>> changes = changes(entries);
+        List<KvChange> changes = changes(entries);
         if (passed >= MOST_PASSED) { // else two mirrors would tell each other of their positions for ever
             write(changes, upTo);
             passed = 0;
         }
     }
 
-    private void write(Map<Bytes, Set<Long>> changes, Lsn upTo) {
+    private void write(List<KvChange> changes, Lsn upTo) {
         KvClient current = from.withConsistency(new ReadConsistency.Session(upTo));
-        Map<Bytes, CompletableFuture<Optional<KvEntry>>> values = new LinkedHashMap<>();
-        changes.keySet().forEach(key -> values.put(key, current.getAsync(key)));
-        KvCommand.TransactionBuilder next = begin();
-        int bytes = 0;
-        for (Map.Entry<Bytes, CompletableFuture<Optional<KvEntry>>> found : values.entrySet()) {
-            Bytes key = found.getKey();
-            Optional<KvEntry> entry = found.getValue().join();
-            boolean isOurs =
-                    changes.get(key).contains(entry.map(KvEntry::version).orElse(0L));
-            if (!isOurs) {
-                continue;
+        Map<Bytes, CompletableFuture<Optional<KvEntry>>> now = new HashMap<>();
+        changes.forEach(change -> change.witnesses().forEach(key -> now.computeIfAbsent(key, current::getAsync)));
+        Map<Bytes, Write> next = new LinkedHashMap<>();
+        long bytes = 0;
+        for (KvChange change : changes) {
+            List<Write> writes = change.writes(key -> now.get(key).join()).stream()
+                    .filter(filter::wants)
+                    .toList();
+            for (List<Write> part : parts(writes)) {
+                if (bytes > 0 && bytes + bytesOf(part) > MOST_BYTES) {
+                    commit(next.values(), at(new Lsn(change.lsn() - 1)));
+                    next.clear();
+                    bytes = 0;
+                }
+                part.forEach(write -> next.put(write.key(), write));
+                bytes += bytesOf(part);
             }
-            int length = key.length() + entry.map(one -> one.value().length()).orElse(0);
-            if (bytes > 0 && bytes + length > MOST_BYTES) {
-                commit(next, position.orElse(at(Lsn.ZERO))); // all of them again, if the rest does not follow
-                next = begin();
-                bytes = 0;
-            }
-            KvCommand.TransactionBuilder into = next;
-            entry.ifPresentOrElse(one -> into.put(key, one.value()), () -> into.delete(key));
-            bytes += length;
         }
-        commit(next, at(upTo));
+        commit(next.values(), at(upTo));
+    }
+
+    /** What stays together of the writes of one entry. */
+    private static List<List<Write>> parts(List<Write> writes) {
+        return bytesOf(writes) <= MOST_BYTES
+                ? List.of(writes)
+                : writes.stream().map(List::of).toList();
+    }
+
+    private static long bytesOf(List<Write> writes) {
+        return writes.stream()
+                .mapToLong(write -> WRITE_BYTES
+                        + write.key().length()
+                        + (write instanceof KvCommand.Put put ? put.value().length() : 0))
+                .sum();
     }
 
     private KvCommand.TransactionBuilder begin() {
@@ -146,7 +168,15 @@ public final class KvMirror implements Subscriber {
     }
 
     /** The position is in each, also where it stays: it says where the entry comes from. */
-    private void commit(KvCommand.TransactionBuilder transaction, Bytes reached) {
+    private void commit(Collection<Write> writes, Bytes reached) {
+        KvCommand.TransactionBuilder transaction = begin();
+        for (Write write : writes) {
+            if (write instanceof KvCommand.Put put) {
+                transaction.put(put.key(), put.value());
+            } else {
+                transaction.delete(write.key());
+            }
+        }
         if (!to.transact(transaction.put(positionKey, reached).build()).done()) {
             throw new MovedException("another mirror of this name writes, too: end one of them");
         }

@@ -16,6 +16,9 @@ public final class Subscription {
     private static final Duration WAIT = Duration.ofSeconds(1);
     private static final Duration CONFIRM_EACH = Duration.ofSeconds(1);
 
+    /** Entries of the log's own, as of sessions, that are confirmed all the same, so that the log can go. */
+    private static final int MOST_PASSED = 1_000;
+
     private final ClusterAdmin publisher;
     private final ShardId shard;
     private final ShardDescriptor descriptor;
@@ -24,7 +27,10 @@ public final class Subscription {
     private final Subscriber subscriber;
     private long next;
     private long confirmed;
-    private boolean hasNews;
+
+    /** The last entry that is worth a confirmation: that is an entry, too, and must not call for the next. */
+    private long news;
+
     private long confirmedNanos = System.nanoTime();
 
     /**
@@ -53,6 +59,7 @@ public final class Subscription {
             throw new IllegalStateException("the subscriber has entries up to " + had + ", and shard " + shard
                     + " ends with " + end + ": it is another one of that name");
         }
+        this.news = had;
         this.next = Math.max(had, confirmed) + 1;
     }
 
@@ -82,7 +89,7 @@ public final class Subscription {
         if (any) {
             Lsn upTo = new Lsn(slice.next().value() - 1);
             subscriber.take(slice.entries().stream().filter(filter).toList(), upTo);
-            hasNews |= !slice.entries().isEmpty(); // a confirmation is an entry, too, and needs none
+            news = slice.entries().isEmpty() ? news : upTo.value();
             next = slice.next().value();
         }
         if (!any || System.nanoTime() - confirmedNanos >= CONFIRM_EACH.toNanos()) {
@@ -93,14 +100,13 @@ public final class Subscription {
 
     private void confirm() {
         long stored = subscriber.position().value();
-        long upTo = stored > 0 ? stored : hasNews ? next - 1 : confirmed;
-        if (upTo > confirmed) {
+        long upTo = stored > 0 ? stored : next - 1;
+        if (Math.min(upTo, news) > confirmed || upTo - confirmed >= MOST_PASSED) {
             SlotCommand command = new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(upTo), 0);
             SameShard.require(publisher, descriptor);
             publisher.changeSlot(shard, command);
             confirmed = upTo;
             confirmedNanos = System.nanoTime();
-            hasNews = false;
         }
     }
 

@@ -24,6 +24,7 @@ import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,10 @@ class SubscriptionTest {
             return kv.get(Bytes.utf8(key)).orElseThrow();
         }
 
+        long confirmed() {
+            return admin.slots(SHARD).at("/slots/0/confirmed").asLong();
+        }
+
         void restart() throws IOException {
             nodes.stop("n1");
             nodes.start("n1");
@@ -79,7 +84,7 @@ class SubscriptionTest {
                     .orElseThrow()
                     .descriptor()
                     .groupId();
-            return new KvMirror(kv, group, other.kv, SLOT, Bytes.EMPTY);
+            return new KvMirror(kv, group, other.kv, SLOT, new KvFilter(KvCommand.Write.class, Bytes.EMPTY));
         }
 
         void deliver(Subscriber to, Lsn upTo) {
@@ -134,7 +139,7 @@ class SubscriptionTest {
     }
 
     @Test
-    void whatCameFromTheOtherSideDoesNotGoBackThoughNoPrefixKeepsIt() throws IOException {
+    void whatCameFromTheOtherSideDoesNotGoBackThoughNoPrefixKeepsItAndHotKeysArrive() throws IOException {
         try (Side a = new Side("a");
                 Side b = new Side("b")) {
             Lsn own = a.put("of a", "1");
@@ -145,7 +150,62 @@ class SubscriptionTest {
             assertThat(b.get("of a").value().utf8() + a.get("of b").value().utf8())
                     .isEqualTo("12");
             assertThat(a.get("of a").version()).isEqualTo(own.value());
+            assertHotKeysArriveAndTransactionsAreWhole(a, b);
         }
+    }
+
+    private static KvCommand.TransactionBuilder putting(String value, String... keys) {
+        KvCommand.TransactionBuilder transaction = KvCommand.transaction();
+        List.of(keys).forEach(key -> transaction.put(Bytes.utf8(key), Bytes.utf8(value)));
+        return transaction;
+    }
+
+    private static void assertHotKeysArriveAndTransactionsAreWhole(Side a, Side b) {
+        Bytes never = Bytes.utf8("never");
+        Lsn first = a.put("plain", "1");
+        a.kv.transact(putting("1", "hot", "cold").ifAbsent(never).build());
+        a.kv.transact(putting("failed", "hot", "cold").ifPresent(never).build());
+        a.kv.transact(putting("1", "counter").ifAbsent(never).build());
+        a.kv.transact(putting("failed", "counter").ifPresent(never).build());
+        a.put("before", "x".repeat(90_000)); // leaves room for half of the next
+        Lsn last = a.kv.transact(putting("x".repeat(90_000), "left", "right").build())
+                .lsn();
+        List<LogEntry> read = a.admin.tail(SHARD, first, Duration.ZERO).entries();
+        a.kv.transact(putting("2", "plain", "hot", "counter").build());
+
+        KvMirror mirror = a.mirrorTo(b);
+        mirror.take(read, last);
+        long left = b.get("left").version();
+        mirror.take(read, last);
+
+        assertThat(List.of("plain", "hot", "cold", "counter"))
+                .map(key -> b.get(key).value().utf8())
+                .containsExactly("1", "1", "1", "2");
+        assertThat(b.get("right").version()).as("together, and once").isEqualTo(left);
+    }
+
+    private static void assertAConfirmationCallsForNoOtherThoughEveryPositionIsStored(Side a) {
+        Subscription subscription = new Subscription(a.admin, SHARD, SLOT, entry -> true, new Subscriber() {
+            private Lsn stored = Lsn.ZERO;
+
+            @Override
+            public Lsn position() {
+                return stored;
+            }
+
+            @Override
+            public void take(List<LogEntry> entries, Lsn upTo) {
+                stored = upTo;
+            }
+        });
+        long put = a.put("k", "v").value();
+        while (a.confirmed() < put) {
+            subscription.deliver();
+        }
+        long confirmed = a.confirmed();
+
+        assertThat(subscription.deliver()).as("the confirmation").isTrue();
+        assertThat(a.confirmed()).isEqualTo(confirmed);
     }
 
     @Test
@@ -164,6 +224,7 @@ class SubscriptionTest {
             a.deliver(filter, subscriber, a.put("eu/2", "v"));
 
             assertThat(given).extracting(LogEntry::lsn).containsExactly(wanted, wanted);
+            assertAConfirmationCallsForNoOtherThoughEveryPositionIsStored(a);
         }
     }
 

@@ -1,0 +1,53 @@
+package io.quorate.statemachine.subscribe;
+
+import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.kv.KvCommand.Write;
+import io.quorate.statemachine.kv.KvEntry;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** What an entry of a key-value shard asks for, and what came of it: the log does not say whether its conditions held. Pure. */
+record KvChange(long lsn, KvCommand.Transaction command) {
+    static KvChange of(LogEntry entry) {
+        return new KvChange(entry.lsn().value(), KvFilter.transactionOf(entry));
+    }
+
+    /** Keys whose versions may tell whether the conditions held. */
+    List<Bytes> witnesses() {
+        return command.conditions().isEmpty()
+                ? List.of()
+                : command.writes().stream().map(Write::key).toList();
+    }
+
+    /**
+     * All of its writes or none. Where no witness tells any more, those that agree with what is there now, with the values of now: to wait
+     * for the later entry would starve a key that is written all the time.
+     *
+     * @param now the witnesses, as they were at any time behind this entry
+     */
+    List<Write> writes(Function<Bytes, Optional<KvEntry>> now) {
+        long oldest = witnesses().stream()
+                .flatMap(key -> now.apply(key).stream())
+                .mapToLong(KvEntry::version)
+                .min()
+                .orElse(Long.MAX_VALUE);
+        if (command.conditions().isEmpty() || oldest == lsn) {
+            return command.writes();
+        }
+        return oldest < lsn
+                ? List.of()
+                : command.writes().stream()
+                        .flatMap(write -> asNow(write, now.apply(write.key())).stream())
+                        .toList();
+    }
+
+    private static Optional<Write> asNow(Write write, Optional<KvEntry> now) {
+        if (write instanceof KvCommand.Put) {
+            return now.map(entry -> KvCommand.put(entry.key(), entry.value()));
+        }
+        return now.isEmpty() ? Optional.of(write) : Optional.empty();
+    }
+}
