@@ -73,6 +73,11 @@ final class ShardMetrics {
         return registry.register(name(name), new BucketTimer());
     }
 
+    /** Adds times that somebody else takes. */
+    void add(String name, Timer timer) {
+        registry.register(name(name), timer);
+    }
+
     /** Adds a number that is looked at when it is asked for. */
     void gauge(String name, Supplier<Number> value) {
         registry.register(name(name), (Gauge<Number>) value::get);

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.raft;
 
+import com.codahale.metrics.Timer;
+import io.quorate.statemachine.metrics.BucketTimer;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.Directory;
@@ -52,7 +54,12 @@ final class SlotSegments {
 
     /** @param path is made when it is needed */
     static SlotSegments onDisk(Path path, LogIdentity identity, Executor executor) {
-        return new SlotSegments(new SpanDirectories.OnDisk(path), LIMITS, identity, executor);
+        return new SlotSegments(new SpanDirectories.OnDisk(path, new BucketTimer()), LIMITS, identity, executor);
+    }
+
+    /** As {@link SpanDirectories#fsyncs}. */
+    Optional<Timer> fsyncs() {
+        return directories.fsyncs();
     }
 
     ShardId shard() {

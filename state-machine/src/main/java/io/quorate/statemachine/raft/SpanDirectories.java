@@ -1,11 +1,14 @@
 package io.quorate.statemachine.raft;
 
+import com.codahale.metrics.Timer;
 import io.quorate.wal.io.Directory;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -30,8 +33,18 @@ interface SpanDirectories {
 
     void sync() throws IOException;
 
+    /** How long the fsyncs of their files took, where that is measured. */
+    default Optional<Timer> fsyncs() {
+        return Optional.empty();
+    }
+
     /** @param path of the directory above them, which is made with the first; the one above that must be there */
-    record OnDisk(Path path) implements SpanDirectories {
+    record OnDisk(Path path, Timer timer) implements SpanDirectories {
+        @Override
+        public Optional<Timer> fsyncs() {
+            return Optional.of(timer);
+        }
+
         @Override
         public List<String> names() throws IOException {
             if (!Files.isDirectory(path)) {
@@ -49,7 +62,7 @@ interface SpanDirectories {
 
         @Override
         public Directory open(String name) {
-            return Directory.onDisk(path.resolve(name));
+            return Directory.onDisk(path.resolve(name), nanos -> timer.update(nanos, TimeUnit.NANOSECONDS));
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.quorate.wal.io;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * The files of one directory. Names that were created, replaced or deleted survive a power loss only after {@link #sync}; before that
@@ -11,7 +12,12 @@ import java.util.List;
 public interface Directory {
     /** A directory of the file system, which must exist. */
     static Directory onDisk(Path path) {
-        return new DiskDirectory(path);
+        return onDisk(path, nanos -> {});
+    }
+
+    /** @param synced hears how many nanoseconds each fsync of a file took, in the thread that did it */
+    static Directory onDisk(Path path, LongConsumer synced) {
+        return new DiskDirectory(path, synced);
     }
 
     /** For messages: the path of a file in it. */

@@ -6,10 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /** A directory of the file system. */
-record DiskDirectory(Path path) implements Directory {
+record DiskDirectory(Path path, LongConsumer synced) implements Directory {
     @Override
     public Path pathOf(String name) {
         return path.resolve(name);
@@ -37,7 +38,7 @@ record DiskDirectory(Path path) implements Directory {
 
     @Override
     public BlockFile open(String name) throws IOException {
-        return new DiskFile(pathOf(name));
+        return new DiskFile(pathOf(name), synced);
     }
 
     @Override

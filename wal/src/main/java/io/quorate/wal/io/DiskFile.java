@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.LongConsumer;
 
 /**
  * A file of the file system. Java closes a {@link FileChannel} when a thread that uses it is interrupted, for everybody, with a write or an
@@ -23,6 +24,7 @@ final class DiskFile implements BlockFile {
     private static final int PIECE_BYTES = 64 << 10;
 
     private final Path path;
+    private final LongConsumer synced;
     private volatile FileChannel reader;
     /** Opened at the first change: most files are only read. Guarded by this. */
     private Writing writing;
@@ -31,8 +33,9 @@ final class DiskFile implements BlockFile {
 
     private record Writing(RandomAccessFile file, AsynchronousFileChannel syncer) {}
 
-    DiskFile(Path path) throws IOException {
+    DiskFile(Path path, LongConsumer synced) throws IOException {
         this.path = path;
+        this.synced = synced;
         this.reader = FileChannel.open(path, StandardOpenOption.READ);
     }
 
@@ -117,7 +120,9 @@ final class DiskFile implements BlockFile {
     @Override
     public void sync() throws IOException {
         try {
+            long begin = System.nanoTime();
             writing().syncer.force(false);
+            synced.accept(System.nanoTime() - begin);
         } catch (IOException e) {
             throw new DurabilityException(Step.SYNC_FILE, path, e);
         }
