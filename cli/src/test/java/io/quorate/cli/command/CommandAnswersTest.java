@@ -170,6 +170,35 @@ class CommandAnswersTest {
                 .allMatch(name -> calls.containsKey(name) || OWN_PROCESSES.contains(name));
     }
 
+    private static JsonNode slotsAfter(String command) throws IOException {
+        json(command);
+        return json("slots list events").path("slots");
+    }
+
+    @Test
+    @Order(2)
+    void commandsOnSlotsDoWhatTheySay() throws IOException {
+        long lsn = json("slots create events reader --max-bytes 10000000000")
+                        .path("lsn")
+                        .asLong()
+                + 1;
+        assertThat(slotsAfter("slots pause events reader").toString())
+                .contains("\"condition\":\"paused\"", "\"maxBytes\":10000000000");
+        assertThat(slotsAfter("slots resume events reader").findValuesAsText("condition"))
+                .containsExactly("active");
+        assertThat(slotsAfter("slots confirm events reader " + lsn)
+                        .at("/0/confirmed")
+                        .asLong())
+                .isEqualTo(lsn);
+        json("archive start events " + directory.resolve("stopped"));
+        json("standby attach events 127.0.0.1:1");
+        assertThat(slotsAfter("archive stop events --yes").findValuesAsText("name"))
+                .containsExactlyInAnyOrder("reader", "standby");
+        assertThat(slotsAfter("standby detach events --yes").findValuesAsText("name"))
+                .containsExactly("reader");
+        assertThat(slotsAfter("slots drop events reader --yes")).isEmpty();
+    }
+
     @Test
     @Order(2)
     void whatOneApplicationCannotReadIsNeverWrittenToIt() throws IOException {
