@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,13 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a node's pages by the JDK's own HTTP server. Four threads, at most 64 requests waiting; beyond that connections are closed.
+ * Serves a node's pages by the JDK's own HTTP server. Up to {@value #THREADS} threads, at most 64 requests waiting; beyond that connections are closed.
  * A client that takes longer than {@value #REQUEST_SECONDS} seconds to send its request, or than {@value #RESPONSE_SECONDS} to take the
  * answer, is cut off, so that it gives its thread back.
  */
 public final class NodeHttpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeHttpServer.class);
-    private static final int THREADS = 4;
+    static final int THREADS = 32;
+
+    /** Each is whole in memory until its client has it. */
+    private static final int PAGES_AT_ONCE = 4;
+
     private static final int WAITING = 64;
     private static final int REQUEST_SECONDS = 10;
     private static final int RESPONSE_SECONDS = 5;
@@ -41,6 +46,7 @@ public final class NodeHttpServer implements AutoCloseable {
         limit("sun.net.httpserver.maxRspTime", RESPONSE_SECONDS);
     }
 
+    private final Semaphore pages = new Semaphore(PAGES_AT_ONCE, true);
     private final HttpServer server;
     private final ThreadPoolExecutor threads;
     private final HealthCheck health;
@@ -123,17 +129,24 @@ public final class NodeHttpServer implements AutoCloseable {
                 reply(exchange, standbys.take(exchange));
                 return;
             }
-            Page page;
+            pages.acquireUninterruptibly();
             try {
-                page = page(
-                        exchange.getRequestMethod(),
-                        path,
-                        exchange.getRequestHeaders().getFirst("Accept"));
-            } catch (RuntimeException e) {
-                log.error("page {} failed", path, e);
-                page = new Page(500, TEXT, "failed: " + e.getMessage() + "; the node's log has more\n");
+                reply(exchange, page(exchange, path));
+            } finally {
+                pages.release();
             }
-            reply(exchange, page);
+        }
+    }
+
+    private Page page(HttpExchange exchange, String path) throws IOException {
+        try {
+            return page(
+                    exchange.getRequestMethod(),
+                    path,
+                    exchange.getRequestHeaders().getFirst("Accept"));
+        } catch (RuntimeException e) {
+            log.error("page {} failed", path, e);
+            return new Page(500, TEXT, "failed: " + e.getMessage() + "; the node's log has more\n");
         }
     }
 

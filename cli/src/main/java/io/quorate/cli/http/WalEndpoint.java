@@ -29,8 +29,8 @@ public final class WalEndpoint {
     /** Of a body: the largest entry that a shard may take, and what is around it. */
     private static final int MOST_BYTES = 8 << 20;
 
-    /** The pages have the other threads. */
-    private static final int MOST_AT_ONCE = 2;
+    /** Of senders that have shown the key, one for each shard at most. The pages have the other threads. */
+    private static final int MOST_AT_ONCE = NodeHttpServer.THREADS - 8;
 
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
@@ -61,11 +61,18 @@ public final class WalEndpoint {
         if (seal.isEmpty()) {
             return Answer.text(403, "nothing is taken here: the node's configuration has no 'shippingKey'");
         }
+        Optional<String> objection = seal.get().objection(exchange.getRequestHeaders()::getFirst);
+        if (objection.isPresent()) {
+            return Answer.text(401, "refused: " + objection.get());
+        }
         if (!room.tryAcquire()) {
             return Answer.text(503, MOST_AT_ONCE + " requests are being answered; try again");
         }
         try {
-            return takeOne(exchange);
+            Answer answer = takeOne(exchange);
+            String nonce = exchange.getRequestHeaders().getFirst(ShipSeal.NONCE);
+            exchange.getResponseHeaders().set(ShipSeal.SIGNATURE, seal.get().signAnswer(nonce, answer.body()));
+            return answer;
         } finally {
             room.release();
         }
@@ -76,9 +83,8 @@ public final class WalEndpoint {
         if (body.length > MOST_BYTES) {
             return Answer.text(413, "more than " + MOST_BYTES + " bytes");
         }
-        Optional<String> objection = seal.get().objection(exchange.getRequestHeaders()::getFirst, body);
-        if (objection.isPresent()) {
-            return Answer.text(401, "refused: " + objection.get());
+        if (!ShipSeal.isBodyOf(exchange.getRequestHeaders()::getFirst, body)) {
+            return Answer.text(401, "refused: the signature does not match the body");
         }
         ShipRequest request;
         try {

@@ -5,6 +5,7 @@ import static io.quorate.cli.command.TwoClusters.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.statemachine.ship.ShipSeal;
@@ -37,12 +38,14 @@ class HttpStandbyTest {
     @TempDir
     private Path directory;
 
-    private final int port = FreePorts.pick(1).get(0);
+    private final List<Integer> ports = FreePorts.pick(2);
+    private final int port = ports.get(0);
+    private final String primary = "127.0.0.1:" + ports.get(1);
     private final URI uri = URI.create("http://127.0.0.1:" + port + HttpShipping.PATH);
 
     private TwoClusters clusters() throws IOException {
         String key = "shippingKey: ../key\n";
-        return new TwoClusters(directory, 1, key, key + "http: 127.0.0.1:" + port + "\n");
+        return new TwoClusters(directory, 1, key + "http: " + primary + "\n", key + "http: 127.0.0.1:" + port + "\n");
     }
 
     private static boolean sends() {
@@ -62,17 +65,67 @@ class HttpStandbyTest {
         assertThat(response.statusCode()).isEqualTo(status);
     }
 
+    private static JsonNode slot(TwoClusters two) throws IOException {
+        return CommandCluster.ONE_OBJECT
+                .readTree(two.atA("slots list orders --json"))
+                .at("/slots/0");
+    }
+
+    private static double metric(String page, String name) {
+        return page.lines()
+                .filter(line -> line.startsWith("quorate_" + name + "{") && line.contains("shard=\"orders\""))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .sum();
+    }
+
+    private void assertMetrics(TwoClusters two, NarrowProxy proxy) throws Exception {
+        double came = proxy.payloadBytes();
+        String page = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create("http://" + primary + "/metrics"))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body();
+        JsonNode slot = slot(two);
+        assertThat(metric(page, "slot_lag_entries"))
+                .isPositive()
+                .isEqualTo(slot.path("lagEntries").asDouble());
+        assertThat(metric(page, "slot_held_bytes"))
+                .isPositive()
+                .isEqualTo(slot.path("heldBytes").asDouble());
+        assertThat(metric(page, "standby_sent_bytes_total"))
+                .isBetween(came, slot.at("/standby/sentBytes").asDouble());
+        assertThat(metric(page, "standby_answer_seconds_count"))
+                .as("an answer for each entry")
+                .isGreaterThanOrEqualTo(slot.at("/standby/applied").asDouble());
+        assertThat(List.of(
+                        "standby_failures_total",
+                        "standby_answer_seconds_sum",
+                        "slot_fsync_seconds_sum",
+                        "slot_fsync_seconds_bucket"))
+                .allMatch(name -> metric(page, name) > 0);
+    }
+
     @Test
     void entriesComeOverHttpOnceAndOnlyFromWhoeverHasTheKey() throws Exception {
         try (TwoClusters two = clusters()) {
             two.found();
             two.createOrders("kv");
             two.atA("kv put orders k1 v1");
-            two.atA("standby attach orders http://127.0.0.1:" + port
-                    + " --compress lz4 --batch-entries 2 --batch-bytes 999 --linger 20ms");
-            assertThat(two.atA("standby list orders --json")).contains("batch=2,999,20");
-            two.atA("kv put orders k2 v2");
-            two.awaitSentBy(two.a);
+            try (NarrowProxy proxy = new NarrowProxy(uri)) {
+                two.atA("standby attach orders " + proxy.address() + " --wait --max-bytes 9000000"
+                        + " --compress lz4 --batch-entries 2 --batch-bytes 999 --linger 20ms");
+                assertThat(slot(two).toString()).contains("batch=2,999,20", "\"awaited\":true", "\"maxBytes\":9000000");
+                long put = CommandCluster.ONE_OBJECT
+                        .readTree(two.atA("kv put orders k2 v2 --json"))
+                        .path("lsn")
+                        .asLong();
+                assertThat(slot(two).at("/standby/applied").asLong())
+                        .as("it was waited for")
+                        .isGreaterThanOrEqualTo(put);
+                two.awaitSentBy(two.a);
+                await().atMost(PATIENCE).untilAsserted(() -> assertMetrics(two, proxy));
+            }
 
             ShipSeal seal = new ShipSeal(KEY, InstantSource.system());
             ShippedEntries nothing = new ShippedEntries(LogHistory.of(new UUID(1, 2)), 0, List.of());
@@ -100,10 +153,11 @@ class HttpStandbyTest {
             ShipSeal other = new ShipSeal(new byte[32], InstantSource.system());
             assertRefused(401, "signature does not match", request, other.seal(request));
 
-            for (int i = 0; i < 3; i++) { // more than are taken at once
+            for (int i = 0; i < 30; i++) { // more than are taken at once
                 try (Socket dies = new Socket("127.0.0.1", port)) {
-                    String half =
-                            "POST " + HttpShipping.PATH + " HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\nhalf";
+                    StringBuilder head = new StringBuilder("POST " + HttpShipping.PATH + " HTTP/1.1\r\nHost: x\r\n");
+                    seal.seal(request).forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
+                    String half = head + "Content-Length: 1000\r\n\r\nhalf";
                     dies.getOutputStream().write(half.getBytes(StandardCharsets.US_ASCII));
                 }
             }

@@ -11,6 +11,8 @@ import io.quorate.cli.tls.TlsMaterial;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.ship.HttpShipping;
+import io.quorate.statemachine.ship.ShipSeal;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
@@ -27,8 +29,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.awaitility.Awaitility;
@@ -147,7 +151,7 @@ class NodeHttpServerTest {
         start(0, Optional.empty());
         List<Socket> slow = new ArrayList<>();
         try {
-            for (int i = 0; i < 12; i++) { // three times the threads
+            for (int i = 0; i < NodeHttpServer.THREADS + 8; i++) {
                 Socket socket = new Socket(
                         InetAddress.getLoopbackAddress(), server.address().getPort());
                 slow.add(socket);
@@ -184,6 +188,46 @@ class NodeHttpServerTest {
                     .atMost(Duration.ofSeconds(90))
                     .ignoreExceptions()
                     .until(() -> get("/health").statusCode() == 200);
+        } finally {
+            for (Socket socket : slow) {
+                socket.close();
+            }
+        }
+    }
+
+    /** Returns once a thread of the server has the request, whose body never comes. */
+    private void beginToShip(Socket socket, Map<String, String> headers) throws IOException {
+        StringBuilder head = new StringBuilder("POST " + HttpShipping.PATH + " HTTP/1.1\r\n");
+        headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
+        socket.connect(server.address());
+        socket.getOutputStream().write((head + "Expect: 100-continue\r\nContent-Length: 1\r\n\r\n").getBytes(US_ASCII));
+        assertThat(socket.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 100");
+    }
+
+    @Test
+    void neitherSlowStrangersNorAFewOtherShardsTakeTheRoomOfASender() throws Exception {
+        ShipSeal seal = new ShipSeal(new byte[32], InstantSource.system());
+        server = NodeHttpServer.start(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                Optional.empty(),
+                health,
+                metrics,
+                new WalEndpoint(Optional.of(seal), Optional::empty));
+        byte[] body = {1};
+        List<Socket> slow = new ArrayList<>();
+        try {
+            for (int i = 0; i < NodeHttpServer.THREADS - 1; i++) {
+                slow.add(new Socket());
+                beginToShip(slow.get(i), i < 4 ? seal.seal(body) : Map.of());
+            }
+            HttpRequest.Builder post = request("http", HttpShipping.PATH).POST(BodyPublishers.ofByteArray(body));
+            seal.seal(body).forEach(post::header);
+
+            assertThat(HttpClient.newHttpClient()
+                            .send(post.build(), BodyHandlers.ofString())
+                            .body())
+                    .as("it was read")
+                    .startsWith("malformed");
         } finally {
             for (Socket socket : slow) {
                 socket.close();

@@ -3,9 +3,11 @@ package io.quorate.statemachine.ship;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import java.net.ConnectException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLParameters;
 
@@ -50,13 +53,14 @@ final class HttpStandbyLink implements StandbyLink {
                 .header("Content-Type", HttpShipping.BYTES)
                 .header("Accept", HttpShipping.BYTES)
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body));
-        how.seal().seal(body).forEach(post::header);
+        Map<String, String> seal = how.seal().seal(body);
+        seal.forEach(post::header);
         return client.sendAsync(post.build(), HttpResponse.BodyHandlers.ofByteArray())
                 .handle((response, failure) -> {
                     if (failure != null) {
                         throw new StandbyLostException(uri + ": " + rootOf(failure) + advice(failure), failure);
                     }
-                    return read(response);
+                    return read(response, seal.get(ShipSeal.NONCE));
                 });
     }
 
@@ -77,7 +81,11 @@ final class HttpStandbyLink implements StandbyLink {
         return root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
     }
 
-    private ShipAnswer read(HttpResponse<byte[]> response) {
+    private ShipAnswer read(HttpResponse<byte[]> response, String nonce) {
+        if (response.statusCode() == HttpURLConnection.HTTP_ENTITY_TOO_LARGE) { // a proxy cannot sign
+            return ShipAnswer.refused(
+                    RejectReason.TOO_LARGE, uri + " answers with status 413: the request is too large");
+        }
         boolean answered = response.headers()
                 .firstValue("Content-Type")
                 .filter(HttpShipping.BYTES::equals)
@@ -85,6 +93,12 @@ final class HttpStandbyLink implements StandbyLink {
         if (!answered) {
             throw new StandbyLostException(uri + " answers with status " + response.statusCode() + ": "
                     + new String(response.body(), StandardCharsets.UTF_8).strip());
+        }
+        String signature = response.headers().firstValue(ShipSeal.SIGNATURE).orElse("");
+        if (!how.seal().isAnswer(nonce, response.body(), signature)) {
+            throw new StandbyLostException(
+                    uri + ": the answer is not signed with the key; does a proxy drop the header " + ShipSeal.SIGNATURE
+                            + "?");
         }
         try {
             return ShipAnswer.decode(Bytes.wrap(response.body()));

@@ -19,11 +19,13 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Shows that a request over HTTP comes from whoever has the same key, as it is, now, and for the first time: HMAC-SHA256 (RFC 2104) over the
- * time, a nonce and a digest of the body. Thread-safe.
+ * time, a nonce and a digest of the body. All three are headers, so that no stranger's body has to be kept. An answer is signed with the nonce of
+ * its request. Thread-safe.
  */
 public final class ShipSeal {
     public static final String TIME = "Quorate-Time";
     public static final String NONCE = "Quorate-Nonce";
+    public static final String DIGEST = "Quorate-Digest";
     public static final String SIGNATURE = "Quorate-Signature";
 
     /** That clocks of sender and receiver may differ, transfer included. */
@@ -31,6 +33,9 @@ public final class ShipSeal {
 
     /** A key that is shorter is easier to guess than the digest. */
     public static final int LEAST_KEY_BYTES = 32;
+
+    /** In the place of the time, so that no answer passes for a request, nor the other way round. */
+    private static final String ANSWER = "answer";
 
     private static final String HMAC = "HmacSHA256";
     private static final int NONCE_BYTES = 16;
@@ -60,27 +65,42 @@ public final class ShipSeal {
         random.nextBytes(nonce);
         String time = Long.toString(clock.millis());
         String once = HexFormat.of().formatHex(nonce);
-        return Map.of(TIME, time, NONCE, once, SIGNATURE, HexFormat.of().formatHex(sign(time, once, body)));
+        String digest = digest(body);
+        return Map.of(TIME, time, NONCE, once, DIGEST, digest, SIGNATURE, sign(time, once, digest));
+    }
+
+    /** The header {@link #SIGNATURE} of the answer to the request with a nonce. */
+    public String signAnswer(String nonce, byte[] body) {
+        return sign(ANSWER, nonce, digest(body));
+    }
+
+    boolean isAnswer(String nonce, byte[] body, String signature) {
+        return isSame(signAnswer(nonce, body), signature);
+    }
+
+    /** Whether a body is that of headers to which there was no {@link #objection}. */
+    public static boolean isBodyOf(UnaryOperator<String> header, byte[] body) {
+        return isSame(digest(body), header.apply(DIGEST));
     }
 
     /**
-     * Why a request is not to be believed; empty if it is, and then not a second time.
+     * Why the headers of a request are not to be believed; empty if they are, and then not a second time. Ask {@link #isBodyOf} next.
      *
      * @param header value of a header by its name; null if it is not there
      */
-    public Optional<String> objection(UnaryOperator<String> header, byte[] body) {
+    public Optional<String> objection(UnaryOperator<String> header) {
         String time = header.apply(TIME);
         String nonce = header.apply(NONCE);
+        String digest = header.apply(DIGEST);
         String signature = header.apply(SIGNATURE);
-        if (time == null || nonce == null || signature == null) {
-            return Optional.of("the headers " + TIME + ", " + NONCE + " and " + SIGNATURE + " are needed");
+        if (time == null || nonce == null || digest == null || signature == null) {
+            return Optional.of(
+                    "the headers " + TIME + ", " + NONCE + ", " + DIGEST + " and " + SIGNATURE + " are needed");
         }
         boolean readable = time.matches("\\d{1,15}")
                 && nonce.matches("[0-9a-f]{" + 2 * NONCE_BYTES + "}")
-                && signature.matches("[0-9a-f]{64}");
-        if (!readable
-                || !MessageDigest.isEqual(
-                        sign(time, nonce, body), HexFormat.of().parseHex(signature))) {
+                && digest.matches("[0-9a-f]{64}");
+        if (!readable || !isSame(sign(time, nonce, digest), signature)) {
             return Optional.of("the signature does not match: is the key the same on both sides?");
         }
         long then = Long.parseLong(time);
@@ -106,13 +126,27 @@ public final class ShipSeal {
         return Optional.empty();
     }
 
-    private byte[] sign(String time, String nonce, byte[] body) {
+    /** In constant time. */
+    private static boolean isSame(String expected, String given) {
+        return MessageDigest.isEqual(
+                expected.getBytes(StandardCharsets.US_ASCII), given.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static String digest(byte[] body) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(body));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JVM has no SHA-256", e);
+        }
+    }
+
+    private String sign(String time, String nonce, String digest) {
         try {
             Mac mac = Mac.getInstance(HMAC);
             mac.init(key);
             mac.update((time + "\n" + nonce + "\n").getBytes(StandardCharsets.US_ASCII));
-            mac.update(MessageDigest.getInstance("SHA-256").digest(body));
-            return mac.doFinal();
+            mac.update(HexFormat.of().parseHex(digest));
+            return HexFormat.of().formatHex(mac.doFinal());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM has no " + HMAC, e);
         }

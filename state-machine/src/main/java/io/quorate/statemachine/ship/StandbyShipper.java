@@ -40,6 +40,7 @@ final class StandbyShipper implements Runnable, SlotSender {
     private final Backoff backoff;
     private final SplittableRandom random;
     private final StandbyNews news;
+    private final BatchFit fit;
     private final Thread thread;
 
     private volatile boolean closed;
@@ -54,9 +55,6 @@ final class StandbyShipper implements Runnable, SlotSender {
     /** Whether the last attempt found the leader of the standby. */
     private boolean greeted;
 
-    /** As the target says, or less where the standby takes no more. */
-    private Batching batching;
-
     private long confirmed;
     private long confirmedNanos;
     /** As {@link SlotSource#worthConfirming}. */
@@ -65,7 +63,7 @@ final class StandbyShipper implements Runnable, SlotSender {
     StandbyShipper(SlotSource source, Function<String, StandbyLink> connect, Backoff backoff, long seed) {
         this.source = source;
         this.target = ShipTarget.parse(source.target());
-        this.batching = target.batching();
+        this.fit = new BatchFit(target.batching());
         this.connect = connect;
         this.backoff = backoff;
         this.random = new SplittableRandom(seed);
@@ -94,7 +92,7 @@ final class StandbyShipper implements Runnable, SlotSender {
             } catch (StandbyRefusedException e) {
                 next = Optional.empty();
                 if (e.answer().refusal().equals(Optional.of(RejectReason.TOO_LARGE))) {
-                    batching = batching.halved();
+                    fit.tooLarge(System.nanoTime());
                 }
                 refused(e.answer());
                 failed(address, e);
@@ -139,6 +137,7 @@ final class StandbyShipper implements Runnable, SlotSender {
     private Optional<String> ship(StandbyLink link, String address) {
         source.checkLeads();
         news.begin();
+        fit.connected();
         ShipWindow greeting = new ShipWindow(link, (answer, after) -> {}); // what it has may not be of this log
         long begin = System.nanoTime();
         ShipAnswer start = greeting.ask(request(List.of(), 0));
@@ -193,7 +192,7 @@ final class StandbyShipper implements Runnable, SlotSender {
         int before = 0;
         while (!closed) {
             source.checkLeads();
-            Optional<LogSlice> slice = source.read(next, batching.limits(), IDLE, window::takeAnswersUntil);
+            Optional<LogSlice> slice = source.read(next, fit.batching().limits(), IDLE, window::takeAnswersUntil);
             if (slice.isEmpty()) {
                 next = copyState(window).next();
                 before = 0;
@@ -201,6 +200,7 @@ final class StandbyShipper implements Runnable, SlotSender {
             }
             List<LogEntry> entries = linger(slice.get().entries(), window);
             if (!entries.isEmpty() || news.hasSomething()) {
+                fit.sent(entries.size());
                 window.send(request(entries, before));
             }
             if (entries.isEmpty()) {
@@ -216,8 +216,8 @@ final class StandbyShipper implements Runnable, SlotSender {
     }
 
     private List<LogEntry> linger(List<LogEntry> beginning, ShipWindow window) {
-        long deadline = System.nanoTime() + batching.linger().toNanos();
-        return batching.fill(beginning, (last, room) -> {
+        long deadline = System.nanoTime() + fit.batching().linger().toNanos();
+        return fit.batching().fill(beginning, (last, room) -> {
             long left = deadline - System.nanoTime();
             return left <= 0
                     ? List.of()
@@ -246,6 +246,7 @@ final class StandbyShipper implements Runnable, SlotSender {
         Lsn[] at = {Lsn.ZERO};
         source.shard().shipping().copyState(random.nextLong(1, Long.MAX_VALUE), STATE_BYTES, part -> {
             at[0] = part.copy().lsn();
+            fit.sent(0);
             window.send(request(EntryKind.STATE, part.encode(target.compression())));
             source.checkLeads();
             return !closed;
@@ -260,6 +261,7 @@ final class StandbyShipper implements Runnable, SlotSender {
             failures = 0;
             problem = Optional.empty();
         }
+        fit.taken(System.nanoTime());
         heard(answer, after);
     }
 

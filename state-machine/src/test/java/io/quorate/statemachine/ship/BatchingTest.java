@@ -9,6 +9,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -49,5 +50,33 @@ class BatchingTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ShipTarget.parse("a:1 batch=" + text))
                 .withMessageContaining("batch");
+    }
+
+    @Test
+    void halvedBatchesGrowBackStepByStepToWhatTheTargetSays() {
+        BatchFit fit = new BatchFit(new Batching(101, 1000, Duration.ZERO));
+        for (int i = 0; i < 2; i++) {
+            fit.sent(2);
+            fit.tooLarge(0);
+        }
+        long step = BatchFit.GROW_EACH.toNanos();
+        List<Integer> sizes = new ArrayList<>();
+        for (long now : List.of(step - 1, step, step + 1, 2 * step, 3 * step)) {
+            fit.sent(2);
+            fit.taken(now);
+            sizes.add(fit.batching().entries());
+        }
+        assertThat(sizes).containsExactly(25, 50, 50, 101, 101);
+    }
+
+    @Test
+    void anEntryThatIsTooLargeByItselfHalvesNothing() {
+        BatchFit fit = new BatchFit(Batching.DEFAULT);
+        fit.sent(9);
+        fit.connected();
+        List.of(9, 1, 9).forEach(fit::sent);
+        fit.taken(0);
+        fit.tooLarge(0);
+        assertThat(fit.batching()).isEqualTo(Batching.DEFAULT);
     }
 }

@@ -18,7 +18,7 @@ class ShipSealTest {
     private final ShipSeal seal = new ShipSeal(KEY, () -> now);
 
     private Optional<String> objection(Map<String, String> headers) {
-        return seal.objection(headers::get, BODY);
+        return seal.objection(headers::get);
     }
 
     @Test
@@ -37,9 +37,9 @@ class ShipSealTest {
     @Test
     void whatIsSignedCannotBeChanged() {
         Map<String, String> headers = seal.seal(BODY);
-        assertThat(seal.objection(headers::get, new byte[] {1, 2}).orElseThrow())
-                .contains("does not match");
-        for (String name : List.of(ShipSeal.TIME, ShipSeal.NONCE, ShipSeal.SIGNATURE)) {
+        assertThat(ShipSeal.isBodyOf(headers::get, BODY)).isTrue();
+        assertThat(ShipSeal.isBodyOf(headers::get, new byte[] {1, 2})).isFalse();
+        for (String name : List.of(ShipSeal.TIME, ShipSeal.NONCE, ShipSeal.DIGEST, ShipSeal.SIGNATURE)) {
             Map<String, String> changed = new HashMap<>(headers);
             char last = headers.get(name).charAt(headers.get(name).length() - 1);
             changed.put(name, headers.get(name).replaceAll(".$", last == '1' ? "2" : "1"));

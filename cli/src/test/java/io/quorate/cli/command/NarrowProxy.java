@@ -1,0 +1,70 @@
+package io.quorate.cli.command;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.quorate.statemachine.ship.ShipSeal;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.ship.ShipRequest;
+import io.quorate.wal.ship.ShippedEntries;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Before a standby: answers 413 to each batch of several entries, and passes the rest on. */
+final class NarrowProxy implements AutoCloseable {
+    private final HttpClient client =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final AtomicLong payloadBytes = new AtomicLong();
+    private final HttpServer server;
+    private final URI standby;
+
+    /** Only once a node serves HTTP: the first server in a JVM fixes the time limits of all. */
+    NarrowProxy(URI standby) throws IOException {
+        this.standby = standby;
+        this.server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", this::handle);
+        server.start();
+    }
+
+    String address() {
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    /** Of all that came. */
+    long payloadBytes() {
+        return payloadBytes.get();
+    }
+
+    private void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            byte[] body = exchange.getRequestBody().readAllBytes();
+            LogRecord record = ShipRequest.decode(Bytes.wrap(body)).record();
+            payloadBytes.addAndGet(record.payload().length());
+            if (ShippedEntries.decode(record.payload()).entries().size() > 1) {
+                exchange.sendResponseHeaders(413, -1);
+                return;
+            }
+            HttpRequest.Builder request =
+                    HttpRequest.newBuilder(standby).POST(HttpRequest.BodyPublishers.ofByteArray(body));
+            for (String name : List.of("Accept", ShipSeal.TIME, ShipSeal.NONCE, ShipSeal.DIGEST, ShipSeal.SIGNATURE)) {
+                request.header(name, exchange.getRequestHeaders().getFirst(name));
+            }
+            HttpResponse<byte[]> answer = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+                    .join();
+            answer.headers().map().forEach(exchange.getResponseHeaders()::put);
+            exchange.sendResponseHeaders(answer.statusCode(), answer.body().length);
+            exchange.getResponseBody().write(answer.body());
+        }
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}

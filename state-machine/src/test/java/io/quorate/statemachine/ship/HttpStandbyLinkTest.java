@@ -1,0 +1,63 @@
+package io.quorate.statemachine.ship;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShipAnswer;
+import io.quorate.wal.ship.ShipRequest;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+class HttpStandbyLinkTest {
+    private static final ShipAnswer TAKEN =
+            new ShipAnswer(Optional.empty(), "", "", new Lsn(7), 1, false, LogHistory.NONE);
+    private static final byte[] BODY = TAKEN.encode().toArray();
+
+    private final ShipSeal seal = new ShipSeal(new byte[32], InstantSource.system());
+
+    private ShipAnswer ask(UnaryOperator<String> signatureByNonce) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                Optional.ofNullable(signatureByNonce.apply(
+                                exchange.getRequestHeaders().getFirst(ShipSeal.NONCE)))
+                        .ifPresent(signature -> exchange.getResponseHeaders().set(ShipSeal.SIGNATURE, signature));
+                exchange.getResponseHeaders().set("Content-Type", HttpShipping.BYTES);
+                exchange.sendResponseHeaders(200, BODY.length);
+                exchange.getResponseBody().write(BODY);
+            }
+        });
+        server.start();
+        try (StandbyLink link = new HttpStandbyLink(
+                "http://127.0.0.1:" + server.getAddress().getPort(), new HttpShipping(seal, Optional.empty()))) {
+            return link.send(new ShipRequest(
+                            new ShardId("s1"), 0, Lsn.ZERO, LogRecord.sessionless(EntryKind.SHIPPED, Bytes.EMPTY)))
+                    .join();
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void anAnswerCountsOnlyIfItIsSignedAsItIsAndForThisRequest() throws IOException {
+        assertThat(ask(nonce -> seal.signAnswer(nonce, BODY))).isEqualTo(TAKEN);
+        for (UnaryOperator<String> forged : List.<UnaryOperator<String>>of(
+                nonce -> null,
+                nonce -> seal.signAnswer(nonce, new byte[1]),
+                nonce -> seal.signAnswer("0".repeat(32), BODY))) {
+            assertThatThrownBy(() -> ask(forged)).hasMessageContaining("is not signed with the key");
+        }
+    }
+}
