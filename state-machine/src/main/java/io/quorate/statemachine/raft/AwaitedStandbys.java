@@ -36,6 +36,10 @@ final class AwaitedStandbys {
                         .toList();
     }
 
+    boolean isAnyAwaited() {
+        return !awaited().isEmpty();
+    }
+
     /** The standby of a slot has everything up to an entry. */
     void reached(String slot, Lsn lsn) {
         mark(slot).advance(lsn.value());

@@ -202,11 +202,12 @@ final class ShardAppends {
         });
     }
 
+    /** Where a standby is awaited, concern ONE is answered as any other: it is sent only what is committed. */
     private void awaitOwnDisk(PendingBatch batch) {
         List<PendingAppend> ones = batch.appends().stream()
                 .filter(append -> append.concern() instanceof WriteConcern.One)
                 .toList();
-        if (!ones.isEmpty() && batch.isHandedOver()) {
+        if (!ones.isEmpty() && batch.isHandedOver() && !standbys.isAnyAwaited()) {
             concerns.awaitOwnDisk(batch.logTerm(), batch.logIndex(), ones);
         }
     }

@@ -266,13 +266,15 @@ class StandbyTest {
             ShardDescriptor copy = standby.foundStandby(1, "s1", Ledger.NAME);
             follow(primary, shard, standby, true);
             HostedShard leader = primary.leader(shard);
-            AppendOutcome alone = leader.append(
-                            LogRecord.sessionless(EntryKind.USER, Bytes.utf8("x")),
-                            WriteConcern.ALL,
-                            Duration.ofMillis(300))
-                    .join();
-            assertThat(alone).isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
-                    .containsExactly("standby " + SLOT));
+            for (WriteConcern concern : List.of(WriteConcern.ALL, WriteConcern.ONE)) {
+                AppendOutcome alone = leader.append(
+                                LogRecord.sessionless(EntryKind.USER, Bytes.utf8(concern.toString())),
+                                concern,
+                                Duration.ofMillis(300))
+                        .join();
+                assertThat(alone).isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
+                        .containsExactly("standby " + SLOT));
+            }
             try (Shipping shipping = new Shipping(primary);
                     QuorateClient client = primary.client(UnaryOperator.identity());
                     Load load = Load.start(client.shard(shard.shard()), 8, 100)) {
