@@ -197,12 +197,13 @@ final class LogShipping implements ShardShipping {
     public CompletableFuture<AppendOutcome> promote(boolean besides, Duration timeout) {
         boolean takesOver = !besides && standing().standby();
         Bytes group = FollowedLog.promotion(shard.descriptor().groupId(), besides);
-        return append(LogRecord.sessionless(EntryKind.PROMOTE, group), timeout).thenApply(outcome -> {
-            if (takesOver && outcome instanceof Committed) {
-                shard.metrics().promoted();
-            }
-            return outcome;
-        });
+        return appends.appendInternal(LogRecord.sessionless(EntryKind.PROMOTE, group), timeout)
+                .thenApply(outcome -> {
+                    if (takesOver && outcome instanceof Committed) {
+                        shard.metrics().promoted();
+                    }
+                    return outcome;
+                });
     }
 
     @Override
@@ -225,15 +226,8 @@ final class LogShipping implements ShardShipping {
     private CompletableFuture<AppendOutcome> demote(Bytes payload, Duration timeout) {
         primary.dismiss(); // of an earlier life, when this was a standby before
         appends.refuseAsStandby(true);
-        return append(LogRecord.sessionless(EntryKind.DEMOTE, payload), timeout)
+        return appends.appendInternal(LogRecord.sessionless(EntryKind.DEMOTE, payload), timeout)
                 .whenComplete((outcome, failure) -> appends.refuseAsStandby(false));
-    }
-
-    private CompletableFuture<AppendOutcome> append(LogRecord record, Duration timeout) {
-        Optional<Rejected> refusal = appends.refusal();
-        return refusal.isPresent()
-                ? CompletableFuture.completedFuture(refusal.get())
-                : appends.appendInternal(record, timeout);
     }
 
     @Override

@@ -146,7 +146,7 @@ final class ShardAppends {
         return refusal(EntryKind.USER);
     }
 
-    /** Changes of slots may use the disk's reserve: where a slot has filled the disk, only they make room. */
+    /** Changes of slots may use the disk's reserve: where a slot has filled the disk, only they make room. So may a demotion, which fences. */
     private Optional<Rejected> refusal(EntryKind kind) {
         if (view.open().isEmpty()) {
             return Optional.of(new Rejected(RejectReason.UNAVAILABLE, shard.closed()));
@@ -154,7 +154,7 @@ final class ShardAppends {
         if (!view.leads() && !batcher.isHeld()) { // held: leadership is just handed over, and soon known whose it is
             return Optional.of(new Rejected(RejectReason.NOT_LEADER, notLeader()));
         }
-        if (node.disk().isFull() && kind != EntryKind.SLOT) {
+        if (node.disk().isFull() && kind != EntryKind.SLOT && kind != EntryKind.DEMOTE) {
             return Optional.of(new Rejected(RejectReason.DISK_FULL, node.disk().message()));
         }
         return shard.health().problem().map(problem -> new Rejected(RejectReason.UNAVAILABLE, problem));

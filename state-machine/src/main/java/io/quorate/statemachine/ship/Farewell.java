@@ -1,14 +1,11 @@
 package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.client.core.Backoff;
-import io.quorate.wal.log.EntryKind;
-import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -41,11 +38,7 @@ final class Farewell implements Runnable {
         this.connect = connect;
         this.backoff = backoff;
         this.random = new SplittableRandom(seed);
-        this.greeting = new ShipRequest(
-                target.shard().orElse(source.shard().descriptor().shard()),
-                0,
-                Lsn.ZERO,
-                LogRecord.sessionless(EntryKind.SHIPPED, source.encode(0, List.of(), target.compression())));
+        this.greeting = source.greeting(target);
     }
 
     void start() {

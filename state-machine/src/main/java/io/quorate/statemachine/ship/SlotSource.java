@@ -5,12 +5,14 @@ import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.ship.Compression;
+import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
 import java.util.List;
@@ -60,6 +62,15 @@ record SlotSource(HostedShard shard, String slot, String target) {
     /** What is sent of entries. */
     Bytes encode(int before, List<LogEntry> entries, Compression compression) {
         return shard.shipping().shipped(before, entries).encode(compression);
+    }
+
+    /** Asks a standby how it stands, and does not make it wait for more. */
+    ShipRequest greeting(ShipTarget to) {
+        return new ShipRequest(
+                to.shard().orElse(shard.descriptor().shard()),
+                0,
+                Lsn.ZERO,
+                LogRecord.sessionless(EntryKind.SHIPPED, encode(0, List.of(), to.compression())));
     }
 
     /** What a sender knows, and how much lies behind what its receiver has. */

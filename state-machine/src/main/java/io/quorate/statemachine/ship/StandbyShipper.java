@@ -94,7 +94,7 @@ final class StandbyShipper implements Runnable, SlotSender {
                 if (e.answer().refusal().equals(Optional.of(RejectReason.TOO_LARGE))) {
                     fit.tooLarge(System.nanoTime());
                 }
-                refused(e.answer());
+                PromotionWatch.fenceIfPromoted(source, e.answer());
                 failed(address, e);
             } catch (StandbyLostException | ReadUnavailableException e) {
                 next = Optional.empty();
@@ -269,19 +269,6 @@ final class StandbyShipper implements Runnable, SlotSender {
         applied = answer.applied().value();
         source.shard().shipping().standbyHas(source.slot(), answer.applied(), after);
         news.answered(answer);
-    }
-
-    /** A standby that went on by itself has taken this shard's place: what is written here from now on would be lost. */
-    private void refused(ShipAnswer answer) {
-        Standing own = source.shard().shipping().standing();
-        if (own.history().isContinuedBy(answer.history())
-                && (!own.standby() || own.fork().isEmpty())) {
-            log.warn("[{}] the standby was promoted: this shard takes no more appends", source.name());
-            source.shard()
-                    .shipping()
-                    .demote(Optional.of(answer.history()), ShipWindow.PATIENCE)
-                    .join();
-        }
     }
 
     /** Lets the log behind the standby go, now and then. */

@@ -27,7 +27,7 @@ public final class StandbyShippers implements AutoCloseable {
             new Backoff(Duration.ofMillis(100).toNanos(), Duration.ofSeconds(10).toNanos());
 
     /** Of one shard's life. */
-    private record Key(UUID group, String slot) {}
+    private record Key(UUID group, String slot, Slot.Condition condition) {}
 
     private final Function<String, StandbyLink> connect;
     private final ShippingConfig config;
@@ -61,8 +61,12 @@ public final class StandbyShippers implements AutoCloseable {
                 led.add(shard.descriptor().groupId());
                 for (SlotStatus status : shard.slots()) {
                     source(shard, status.slot())
-                            .ifPresent(source ->
-                                    wanted.put(new Key(shard.descriptor().groupId(), source.slot()), source));
+                            .ifPresent(source -> wanted.put(
+                                    new Key(
+                                            shard.descriptor().groupId(),
+                                            source.slot(),
+                                            status.slot().condition()),
+                                    source));
                 }
             }
         }
@@ -76,12 +80,13 @@ public final class StandbyShippers implements AutoCloseable {
             return over;
         });
         if (!closed) {
-            wanted.forEach((key, source) -> running.computeIfAbsent(key, absent -> begin(source)));
+            wanted.forEach((key, source) -> running.computeIfAbsent(key, absent -> begin(source, key.condition())));
         }
     }
 
     private static Optional<SlotSource> source(HostedShard shard, Slot slot) {
-        if (slot.target().isEmpty() || slot.condition() != Slot.Condition.ACTIVE) {
+        if (slot.target().isEmpty()
+                || slot.condition() != Slot.Condition.ACTIVE && ArchiveTarget.isOne(slot.target())) {
             return Optional.empty();
         }
         SlotSource source = new SlotSource(shard, slot.name(), slot.target());
@@ -103,10 +108,15 @@ public final class StandbyShippers implements AutoCloseable {
         }
     }
 
-    private SlotSender begin(SlotSource source) {
-        SlotSender sender = ArchiveTarget.isOne(source.target())
-                ? new Archiver(source, config.archives(), BACKOFF, random.nextLong())
-                : new StandbyShipper(source, connect, BACKOFF, random.nextLong());
+    private SlotSender begin(SlotSource source, Slot.Condition condition) {
+        SlotSender sender;
+        if (ArchiveTarget.isOne(source.target())) {
+            sender = new Archiver(source, config.archives(), BACKOFF, random.nextLong());
+        } else if (condition == Slot.Condition.ACTIVE) {
+            sender = new StandbyShipper(source, connect, BACKOFF, random.nextLong());
+        } else {
+            sender = new PromotionWatch(source, connect);
+        }
         sender.start();
         return sender;
     }

@@ -21,6 +21,7 @@ import io.quorate.wal.slot.SlotCommand.Operation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,7 @@ class DiskReserveTest {
     }
 
     @Test
-    void aLeaderBelowItsReserveRefusesAppendsAndAnswersReads() {
+    void aLeaderBelowItsReserveRefusesAppendsAnswersReadsAndCanBeFenced() {
         AtomicLong reserve = new AtomicLong();
         try (InProcessCluster cluster = new InProcessCluster(
                 directory, List.of(Ledger::new), config -> config.withDiskReserve(reserve.get()))) {
@@ -93,6 +94,10 @@ class DiskReserveTest {
                     .ignoreExceptions()
                     .until(() -> read(leader, first.lsn()).equals("first"));
             assertThat(leader.status().applied()).as("nothing was applied").isEqualTo(first.lsn());
+
+            assertThat(leader.shipping().demote(Optional.empty(), PATIENCE).join())
+                    .isInstanceOf(Committed.class);
+            assertThat(leader.shipping().standing().standby()).isTrue();
         }
     }
 }

@@ -291,16 +291,25 @@ class StandbyFaultsTest {
     }
 
     @Test
-    void writesSayThatAStandbyLacksThemAlsoOnceItsSlotIsInvalidated() {
+    void writesSayThatAStandbyLacksThemAndItsPromotionFencesAlsoOnceItsSlotIsInvalidated() {
         attach(second, 100);
         primary.append(record("x".repeat(1000)), WriteConcern.MAJORITY, PATIENCE);
         await().atMost(PATIENCE).until(() -> primary.slots().get(0).slot().condition() == Slot.Condition.INVALIDATED);
 
         assertThat(append("alone", PATIENCE).missing()).containsExactly("standby " + SLOT);
+        send(batch(log().subList(0, 1)));
+        assertThatAPromotionFences();
+    }
+
+    private void assertThatAPromotionFences() {
+        standby.shipping().promote(false, PATIENCE).join();
+        shipping.add(new Shipping(first));
+        await().atMost(PATIENCE)
+                .until(primary.shipping()::standing, now -> now.fork().isPresent());
     }
 
     @Test
-    void aPauseLetsWritesGoOnAloneAndTheStandbyCatchesUpBehindIt() {
+    void aPauseLetsWritesGoOnAloneUntilTheStandbyCatchesUpOrIsPromoted() {
         attach(second, 0);
         shipping.add(new Shipping(first));
         assertThat(append("both", PATIENCE).missing()).isEmpty();
@@ -313,6 +322,9 @@ class StandbyFaultsTest {
         change(SlotCommand.of(Operation.RESUME, SLOT));
         Lsn last = append("both again", PATIENCE).lsn();
         assertThat(standby.status().applied()).isGreaterThanOrEqualTo(last);
+        shipping.forEach(Shipping::close);
+        change(SlotCommand.of(Operation.PAUSE, SLOT));
+        assertThatAPromotionFences();
     }
 
     @Test

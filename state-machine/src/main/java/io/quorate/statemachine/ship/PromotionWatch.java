@@ -1,0 +1,84 @@
+package io.quorate.statemachine.ship;
+
+import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.ShipAnswer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks a standby that is sent nothing, since its slot is paused or invalidated, whether it was promoted: nobody else tells its primary. Any
+ * of its members knows. Runs in a thread of its own.
+ */
+final class PromotionWatch implements Runnable, SlotSender {
+    private static final Logger log = LoggerFactory.getLogger(PromotionWatch.class);
+    private static final Duration EACH = Duration.ofSeconds(2);
+
+    private final SlotSource source;
+    private final ShipTarget target;
+    private final Function<String, StandbyLink> connect;
+    private final Thread thread;
+    private volatile boolean closed;
+
+    PromotionWatch(SlotSource source, Function<String, StandbyLink> connect) {
+        this.source = source;
+        this.target = ShipTarget.parse(source.target());
+        this.connect = connect;
+        this.thread = new Thread(this, "watch-" + source.name());
+        thread.setDaemon(true);
+    }
+
+    /** A standby that went on by itself has taken this shard's place: what is written here from now on would be lost. */
+    static void fenceIfPromoted(SlotSource source, ShipAnswer answer) {
+        Standing own = source.shard().shipping().standing();
+        if (own.history().isContinuedBy(answer.history())
+                && (!own.standby() || own.fork().isEmpty())) {
+            log.warn("[{}] the standby was promoted: this shard takes no more appends", source.name());
+            source.shard()
+                    .shipping()
+                    .demote(Optional.of(answer.history()), ShipWindow.PATIENCE)
+                    .join();
+        }
+    }
+
+    @Override
+    public void start() {
+        thread.start();
+    }
+
+    @Override
+    public void run() {
+        for (int next = 0; !closed; next = (next + 1) % target.addresses().size()) {
+            ask(target.addresses().get(next));
+            try {
+                TimeUnit.NANOSECONDS.sleep(EACH.toNanos());
+            } catch (InterruptedException e) {
+                closed = true; // nobody else interrupts it
+            }
+        }
+    }
+
+    private void ask(String address) {
+        try (StandbyLink link = connect.apply(address)) {
+            fenceIfPromoted(source, new ShipWindow(link, (taken, after) -> {}).ask(source.greeting(target)));
+        } catch (StandbyLostException e) {
+            log.debug("[{}] {} does not say whether it was promoted: {}", source.name(), address, e.getMessage());
+        } catch (RuntimeException e) {
+            log.error("[{}] asking {} met a bug; tried again", source.name(), address, e);
+        }
+    }
+
+    @Override
+    public boolean serves(SlotSource other) {
+        return thread.isAlive() && source.equals(other);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+    }
+}
