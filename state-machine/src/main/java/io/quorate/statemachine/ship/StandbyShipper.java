@@ -55,6 +55,9 @@ final class StandbyShipper implements Runnable, SlotSender {
     /** Whether the last attempt found the leader of the standby. */
     private boolean greeted;
 
+    /** The refusal by which the standby said that this log does not go on from its last entry. */
+    private Optional<ShipAnswer> diverged = Optional.empty();
+
     private long confirmed;
     private long confirmedNanos;
     /** As {@link SlotSource#worthConfirming}. */
@@ -95,6 +98,7 @@ final class StandbyShipper implements Runnable, SlotSender {
                     fit.tooLarge(System.nanoTime());
                 }
                 PromotionWatch.fenceIfPromoted(source, e.answer());
+                stopIfDiverged(e.answer());
                 failed(address, e);
             } catch (StandbyLostException | ReadUnavailableException e) {
                 next = Optional.empty();
@@ -149,6 +153,10 @@ final class StandbyShipper implements Runnable, SlotSender {
             throw new StandbyRefusedException(start);
         }
         greeted = true;
+        diverged = diverged.filter(then -> then.applied().equals(start.applied()));
+        if (diverged.isPresent()) {
+            throw new StandbyRefusedException(diverged.get());
+        }
         Duration after = Duration.ofNanos(System.nanoTime() - begin);
         compareLast(greeting, start.applied());
         heard(start, after);
@@ -269,6 +277,19 @@ final class StandbyShipper implements Runnable, SlotSender {
         applied = answer.applied().value();
         source.shard().shipping().standbyHas(source.slot(), answer.applied(), after);
         news.answered(answer);
+    }
+
+    /** Remembered, since the entry that shows it may leave this log, and those behind it would be taken then. */
+    private void stopIfDiverged(ShipAnswer answer) {
+        boolean promoted = answer.history().life()
+                > source.shard().shipping().standing().history().life();
+        if (greeted
+                && !promoted
+                && diverged.isEmpty()
+                && answer.refusal().equals(Optional.of(RejectReason.OTHER_HISTORY))) {
+            diverged = Optional.of(answer);
+            log.error("[{}] the standby is sent no more until it is made anew: {}", source.name(), answer.message());
+        }
     }
 
     /** Lets the log behind the standby go, now and then. */

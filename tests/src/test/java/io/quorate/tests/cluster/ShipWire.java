@@ -5,6 +5,8 @@ import io.quorate.statemachine.service.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.ShipAnswer;
+import io.quorate.wal.ship.ShipRequest;
+import io.quorate.wal.ship.ShippedEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +60,21 @@ final class ShipWire implements ServerInterceptor {
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    /** With a bit that the wire has changed. */
+    static Bytes flipped(Bytes whole) {
+        byte[] bytes = whole.toArray();
+        bytes[bytes.length - 1] ^= 1;
+        return Bytes.wrap(bytes);
+    }
+
+    /** How many requests so far were more than a question. */
+    long batches() {
+        return overheard.stream()
+                .filter(request -> !ShippedEntries.asksOnly(
+                        ShipRequest.decode(request).record().payload()))
+                .count();
     }
 
     /** All requests so far. */

@@ -1,5 +1,6 @@
 package io.quorate.tests.cluster;
 
+import static io.quorate.tests.cluster.ShipWire.flipped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -122,12 +123,6 @@ class StandbyFaultsTest {
         return send(batch, 0, false).refusal();
     }
 
-    private static Bytes flipped(Bytes whole) {
-        byte[] bytes = whole.toArray();
-        bytes[bytes.length - 1] ^= 1;
-        return Bytes.wrap(bytes);
-    }
-
     private Bytes request(Bytes batch) {
         return new ShipRequest(
                         standby.descriptor().shard(), 0, Lsn.ZERO, LogRecord.sessionless(EntryKind.SHIPPED, batch))
@@ -225,16 +220,22 @@ class StandbyFaultsTest {
         shipping.add(new Shipping(first));
         awaitProblem("this log ends with");
 
-        assertThat(append("in its place", IN_VAIN).missing()).containsExactly("standby " + SLOT);
-        assertThat(append("behind it", IN_VAIN).missing()).containsExactly("standby " + SLOT);
+        try (LoggedLines lines = new LoggedLines("io.quorate.statemachine.ship")) {
+            assertThat(append("in its place", IN_VAIN).missing()).containsExactly("standby " + SLOT);
+            assertThat(append("behind it", IN_VAIN).missing()).containsExactly("standby " + SLOT);
 
-        awaitProblem("the logs differ");
+            awaitProblem("the logs differ");
+            assertThat(lines.all()).anyMatch(line -> line.matches("ERROR .*sent no more.*the logs differ"));
+        }
+        long batches = wire.batches();
         primary.shipping().demote(Optional.empty(), PATIENCE).join();
         double failures = metric("failures.total", SLOT);
         await("also from a demoted primary")
                 .atMost(PATIENCE)
                 .until(() -> metric("failures.total", SLOT) > failures + 1);
         assertThat(standby.status().applied()).isEqualTo(last.lsn().next());
+        assertThat(wire.batches()).as("it depends on no second comparison").isEqualTo(batches);
+        assertThat(metric("problems", SLOT)).isOne();
     }
 
     /** A former primary remembers the checksum of the last entry that it followed, not of the last that it has. */
