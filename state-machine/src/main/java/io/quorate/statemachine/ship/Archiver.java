@@ -128,7 +128,15 @@ final class Archiver implements Runnable, SlotSender {
         if (failures == 0) {
             problem = Optional.empty();
         }
-        Lsn next = manifest.logEnd().next();
+        try {
+            extend(archive);
+        } finally {
+            archive.abandon();
+        }
+    }
+
+    private void extend(Archive archive) throws IOException {
+        Lsn next = archive.manifest().logEnd().next();
         while (!closed) {
             source.checkLeads();
             Optional<Gathered> gathered = gather(archive, next);

@@ -212,6 +212,9 @@ class ArchiverTest {
                 link(Files.createDirectory(directory.resolve("empty")));
                 last = append(leader, "meanwhile");
                 awaitProblem(shipping, shard, "is gone");
+                assertThat(new DirectoryArchiveStore(place).list(""))
+                        .as("left by the attempt")
+                        .isEmpty();
             }
             try (Shipping shipping = new Shipping(cluster)) {
                 awaitProblem(shipping, shard, "is gone");

@@ -34,6 +34,9 @@ public final class Archive {
     private ArchiveManifest manifest;
     private boolean stray;
 
+    /** Objects that were written since the last attempt to put a manifest: none can name them. */
+    private final List<String> unnamed = new ArrayList<>();
+
     private Archive(ArchiveStore store, ArchiveManifest manifest) {
         this.store = store;
         this.manifest = manifest;
@@ -115,10 +118,7 @@ public final class Archive {
 
         /** @param object records, one behind the other */
         public void put(Bytes object) throws IOException {
-            String objectName = ArchivePiece.objectName(kind, name, objects);
-            if (!store.putIfAbsent(objectName, object)) {
-                throw new IOException("object " + objectName + " is there already");
-            }
+            putObject(ArchivePiece.objectName(kind, name, objects), object);
             crc.update(object.buffer());
             bytes += object.length();
             objects++;
@@ -141,10 +141,25 @@ public final class Archive {
         }
     }
 
+    private void putObject(String name, Bytes object) throws IOException {
+        unnamed.add(name); // first: a put that fails may have had its effect
+        if (!store.putIfAbsent(name, object)) {
+            unnamed.remove(name);
+            throw new IOException("object " + name + " is there already");
+        }
+    }
+
+    /** Removes the objects of a piece or a merge that broke off before its manifest was put. */
+    public void abandon() {
+        unnamed.forEach(this::remove);
+        unnamed.clear();
+    }
+
     /** A name that is taken counts only if it is the newest: those of old versions become free again. */
     private boolean publish(ArchiveManifest next) throws IOException {
         String name = manifestName(next.version());
         requireThere(MANIFESTS, manifest.version() > 0 ? 1 : 0);
+        unnamed.clear(); // whatever is answered, the manifest may be there
         if (store.putIfAbsent(name, next.encode())) {
             List<String> versions = store.list(MANIFESTS);
             boolean elsewhere = versions.size() < Math.min(2, next.version()); // than its predecessor
@@ -226,9 +241,7 @@ public final class Archive {
         }
         Bytes object = Bytes.wrap(whole.toByteArray());
         String objectName = "log/" + name;
-        if (!store.putIfAbsent(objectName, object)) {
-            throw new IOException("object " + objectName + " is there already");
-        }
+        putObject(objectName, object);
         requireThere(objectName, 1);
         ArchivePiece first = parts.get(0);
         ArchivePiece last = parts.get(parts.size() - 1);

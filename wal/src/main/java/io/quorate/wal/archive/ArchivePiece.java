@@ -36,8 +36,12 @@ public record ArchivePiece(
     }
 
     /** As {@link ArchiveStore} has them. */
+    static boolean isName(String name) {
+        return NAME.matcher(name).matches() && !name.contains("..");
+    }
+
     static void checkName(String name) {
-        if (!NAME.matcher(name).matches() || name.contains("..")) {
+        if (!isName(name)) {
             throw new IllegalArgumentException("no name of an object: '" + name + "'");
         }
     }

@@ -3,12 +3,13 @@ package io.quorate.wal.archive;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,28 +64,37 @@ public final class DirectoryArchiveStore implements ArchiveStore {
             return List.of();
         }
         List<String> names = new ArrayList<>();
-        Path real = root.toRealPath(); // a walk does not enter a link
-        Files.walkFileTree(real, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                String name = real.relativize(file).toString();
-                if (name.startsWith(prefix)
-                        && !file.getFileName().toString().startsWith(UNFINISHED)
-                        && Files.isRegularFile(file)) {
-                    names.add(name);
-                }
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-                if (failure instanceof NoSuchFileException) { // a writer removed it meanwhile
-                    return FileVisitResult.CONTINUE;
-                }
-                throw failure;
-            }
-        });
+        collect(root.toRealPath(), "", prefix, names);
         return names.stream().sorted().toList();
+    }
+
+    /** Looks only at what may have the prefix, and enters no directory that no object can be in, as {@code lost+found}. */
+    private static void collect(Path directory, String above, String prefix, List<String> names) throws IOException {
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
+            for (Path child : children) {
+                String name = above + child.getFileName();
+                if ((name.startsWith(prefix) || prefix.startsWith(name + "/"))
+                        && !name.startsWith(above + UNFINISHED)) {
+                    visit(child, name, prefix, names);
+                }
+            }
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+    }
+
+    private static void visit(Path path, String name, String prefix, List<String> names) throws IOException {
+        try {
+            BasicFileAttributes found =
+                    Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            if (found.isDirectory() && ArchivePiece.isName(name)) {
+                collect(path, name + "/", prefix, names);
+            } else if (name.startsWith(prefix) && Files.isRegularFile(path)) {
+                names.add(name);
+            }
+        } catch (NoSuchFileException removed) {
+            // by a writer, meanwhile
+        }
     }
 
     @Override

@@ -86,6 +86,8 @@ class ArchiveTest {
         assertThat(Archive.open(store(), SHARD, "kv").manifest()).isEqualTo(old.manifest());
         assertThat(old.manifest().end()).isEqualTo(new Lsn(9));
         assertThatThrownBy(() -> old.begin(Kind.LOG, "c").put(log(1, 2))).hasMessageContaining("there already");
+        old.abandon();
+        assertThat(store().list("log/")).contains("log/c");
     }
 
     @Test
@@ -103,13 +105,58 @@ class ArchiveTest {
     }
 
     @Test
+    void nothingCountsThatWentToAMountPointWithoutItsFileSystem() throws IOException {
+        MountPoint mount = new MountPoint(directory);
+        Archive archive = Archive.open(mount, SHARD, "kv");
+        addLog(archive, "a", 1, 1);
+
+        mount.missOnePut();
+        assertThatThrownBy(() -> addState(archive, "s", 1)).hasMessageContaining("state/s is not in");
+
+        mount.afterPut = name -> {};
+        mount.mounted = false;
+        assertThatThrownBy(() -> addLog(archive, "b", 2, 2)).hasMessageContaining("manifest/ is not in");
+
+        mount.beforePut = name -> mount.mounted = !name.startsWith("manifest/");
+        assertThat(addLog(archive, "c", 2, 2)).isFalse();
+
+        assertThat(Archive.find(mount.bare)).isEmpty();
+        assertThat(names(Archive.find(mount.volume).orElseThrow().manifest().pieces()))
+                .containsExactly("log/a");
+    }
+
+    @Test
+    void whatBrokeOffIsAbandonedUnlessAManifestMayNameIt() throws IOException {
+        MountPoint mount = new MountPoint(directory);
+        Archive archive = Archive.open(mount, SHARD, "kv");
+        mount.afterPut = name -> {
+            if (name.endsWith("000001")) { // the second object of a state, and the first manifest
+                throw new IOException("no answer");
+            }
+        };
+
+        assertThatThrownBy(() -> addState(archive, "s", 1)).hasMessage("no answer");
+        archive.abandon();
+        assertThat(mount.list("")).isEmpty();
+
+        assertThatThrownBy(() -> addLog(archive, "a", 1, 1)).hasMessage("no answer");
+        archive.abandon();
+        assertThat(mount.list("")).containsExactly("log/a", "manifest/000000000001");
+    }
+
+    @Test
     void manySmallPiecesBecomeOne() throws IOException {
-        Archive archive = Archive.open(new DirectoryArchiveStore(directory), SHARD, "kv");
+        MountPoint mount = new MountPoint(directory);
+        Archive archive = Archive.open(mount, SHARD, "kv");
         int pieces = 300;
         for (int lsn = 1; lsn <= pieces; lsn++) {
             addLog(archive, "p" + lsn, lsn, lsn);
             if (lsn == 100) {
                 addState(archive, "s", lsn);
+            }
+            if (lsn == 256) {
+                mount.missOnePut();
+                assertThatThrownBy(() -> archive.merge("missed")).hasMessageContaining("log/missed is not in");
             }
             assertThat(archive.merge("m" + lsn)).isTrue();
         }
