@@ -57,6 +57,9 @@ final class Archiver implements Runnable, SlotSender {
     private volatile long allFailures;
     private int failures;
     private boolean toldOfStrays;
+
+    /** Whether the log may not know what is archived: by that alone the next leader tells an empty mount point from a new archive. */
+    private boolean owesConfirmation = true;
     /** Whether an earlier sender of this slot has archived something; looked up once, where the archive is empty. */
     private Optional<Boolean> begun = Optional.empty();
 
@@ -125,6 +128,9 @@ final class Archiver implements Runnable, SlotSender {
                     "the archive at " + target.place() + " is not of this shard's log: " + objection.get());
         }
         archived = manifest.logEnd().value();
+        if (owesConfirmation && manifest.version() > 0) {
+            wrote(archived);
+        }
         if (failures == 0) {
             problem = Optional.empty();
         }
@@ -283,9 +289,11 @@ final class Archiver implements Runnable, SlotSender {
     }
 
     private void wrote(long worthConfirming) {
+        owesConfirmation = true;
+        source.confirmDurably(worthConfirming);
+        owesConfirmation = false;
         failures = 0;
         problem = Optional.empty();
-        source.confirm(worthConfirming);
     }
 
     private static long timeOfEnd(ArchiveManifest manifest) {

@@ -2,6 +2,8 @@ package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
@@ -81,8 +83,20 @@ record SlotSource(HostedShard shard, String slot, String target) {
     }
 
     /** Lets the log up to an entry go. */
-    void confirm(long lsn) {
-        shard.changeSlot(new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(lsn), 0), PATIENCE);
+    CompletableFuture<AppendOutcome> confirm(long lsn) {
+        return shard.changeSlot(new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(lsn), 0), PATIENCE);
+    }
+
+    /**
+     * The same, and waits until the log says so; that of a demoted shard takes nothing.
+     *
+     * @throws StandbyLostException if it may not
+     */
+    void confirmDurably(long lsn) {
+        AppendOutcome outcome = confirm(lsn).join();
+        if (!(outcome instanceof Committed) && !shard.shipping().standing().standby()) {
+            throw new StandbyLostException("entry " + lsn + " could not be confirmed: " + outcome);
+        }
     }
 
     /** Whether anything was ever confirmed for the slot. The last entry that says so lies behind its place, and so is kept. */

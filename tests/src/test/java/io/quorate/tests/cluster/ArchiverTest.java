@@ -21,8 +21,10 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
@@ -203,6 +205,7 @@ class ArchiverTest {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             HostedShard leader = cluster.leader(shard);
             archiveTo(place, leader);
+            archiveUnconfirmed(place, leader);
             Lsn created = leader.status().applied();
             Lsn last;
             try (Shipping shipping = new Shipping(cluster)) {
@@ -225,6 +228,25 @@ class ArchiverTest {
             assertThat(read(Archive.find(new DirectoryArchiveStore(place)).orElseThrow()))
                     .containsEntry(last, "meanwhile");
         }
+    }
+
+    /** As a leader that archives the first entry and ends before it can confirm that. */
+    private static void archiveUnconfirmed(Path place, HostedShard leader) throws IOException {
+        Lsn lsn = new Lsn(1);
+        ShippedEntries first = leader.shipping()
+                .shipped(
+                        0,
+                        leader.shipping()
+                                .tail(lsn, new SliceLimits(1, 1), PATIENCE)
+                                .join()
+                                .entries());
+        long time = first.entries().get(0).timestampMillis();
+        Archive.PieceWriter writer = Archive.open(
+                        new DirectoryArchiveStore(place), leader.descriptor().shard(), Ledger.NAME)
+                .begin(Kind.LOG, "first");
+        writer.put(LogRecord.sessionless(EntryKind.SHIPPED, first.encode(Compression.NONE))
+                .encoded());
+        writer.finish(new Archive.Content(lsn, lsn, time, time, first.history()));
     }
 
     private static Lsn append(HostedShard leader, String text) {
