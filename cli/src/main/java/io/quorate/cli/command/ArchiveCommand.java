@@ -99,6 +99,15 @@ final class ArchiveCommand extends CommandGroup {
         private Duration keep;
 
         @Option(
+                names = "--max-backlog",
+                paramLabel = "BYTES",
+                defaultValue = "0",
+                converter = Converters.Room.class,
+                description =
+                        "The shard refuses writes while more of its log is not archived; 0 for any amount. Default: ${DEFAULT-VALUE}")
+        private long maxBacklogBytes;
+
+        @Option(
                 names = "--compress",
                 paramLabel = "HOW",
                 defaultValue = "zstd",
@@ -116,7 +125,7 @@ final class ArchiveCommand extends CommandGroup {
         public void run() {
             String target;
             try {
-                target = new ArchiveTarget(absolute(), compression, flush, state, keep).toString();
+                target = new ArchiveTarget(absolute(), compression, flush, state, keep, maxBacklogBytes).toString();
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
             }

@@ -134,7 +134,8 @@ class ArchiveCommandsTest {
                                 .allMatch(piece -> piece.first().value() > early));
                     });
             run("slots drop orders archive --yes" + at);
-            run("archive start orders " + there + " --flush 1s" + at); // no further state
+            run("archive start orders " + there + " --flush 1s --max-backlog 9000000" + at); // no further state
+            assertThat(run("standby list orders" + at)).asString().contains("backlog=9000000");
             long two = lsnOf("kv put orders k two" + at);
             await("log behind the last state")
                     .atMost(PATIENCE)

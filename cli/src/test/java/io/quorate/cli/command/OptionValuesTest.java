@@ -69,6 +69,7 @@ class OptionValuesTest {
             Map.entry("--log-mib", COUNTS),
             Map.entry("--file-mib", COUNTS),
             Map.entry("--max-bytes", List.of("-1", "x", "1.5", "")),
+            Map.entry("--max-backlog", List.of("-1", "x", "1.5", "")),
             Map.entry("--slot", NAMES),
             Map.entry("--name", NAMES),
             Map.entry("--as", NAMES),

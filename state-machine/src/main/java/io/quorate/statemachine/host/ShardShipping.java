@@ -89,6 +89,9 @@ public interface ShardShipping {
     /** Who sends the log of a slot, on the leader, tells how that comes along from now on. */
     void sending(String slot, Receiver receiver, Supplier<ShipProgress> progress);
 
+    /** Lets this replica refuse users' appends from now on, since a receiver is too far behind; empty to take them again. */
+    void pushBack(Optional<AppendOutcome.Rejected> refusal);
+
     /** Ends {@link #sending}; may be repeated. */
     void sendingEnded(String slot);
 

@@ -237,6 +237,11 @@ final class LogShipping implements ShardShipping {
     }
 
     @Override
+    public void pushBack(Optional<Rejected> refusal) {
+        appends.pushBack(refusal);
+    }
+
+    @Override
     public void sendingEnded(String slot) {
         standbys.remove(slot);
         shard.metrics().sendingEnded(slot);

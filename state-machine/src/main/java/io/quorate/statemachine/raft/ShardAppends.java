@@ -32,6 +32,7 @@ final class ShardAppends {
     private final ConcernWaiter concerns;
     private final RaftBatcher batcher;
     private volatile boolean becomesStandby;
+    private volatile Optional<Rejected> backPressure = Optional.empty();
     private final AwaitedStandbys standbys;
     private final ClusterClock clock;
     private final Runnable steppingDown;
@@ -89,7 +90,7 @@ final class ShardAppends {
                 appends,
                 internal
                         ? Optional.of(new Rejected(RejectReason.INVALID, "only replicas append records of this kind"))
-                        : tooWide(concern).or(this::refusal).or(this::following));
+                        : tooWide(concern).or(this::refusal).or(this::following).or(() -> backPressure));
     }
 
     /** Refuses appends from now on, and what is queued; or no more than the log says. */
@@ -98,6 +99,11 @@ final class ShardAppends {
         if (refuse) {
             batcher.rejectQueued(RejectReason.STANDBY, "the shard becomes a standby");
         }
+    }
+
+    /** As {@link io.quorate.statemachine.host.ShardShipping#pushBack}. */
+    void pushBack(Optional<Rejected> refusal) {
+        backPressure = refusal;
     }
 
     private Optional<Rejected> following() {

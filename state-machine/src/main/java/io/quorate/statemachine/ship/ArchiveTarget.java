@@ -8,14 +8,16 @@ import java.util.Map;
 
 /**
  * Where and how a slot's entries are archived. As text, in {@link io.quorate.wal.slot.Slot#target}: {@code archive:PLACE [compress=lz4|zstd]
- * [flush=SECONDS] [state=SECONDS] [keep=SECONDS]}.
+ * [flush=SECONDS] [state=SECONDS] [keep=SECONDS] [backlog=BYTES]}.
  * @param place an absolute directory, the same for all nodes of the shard; or {@code s3://bucket/prefix}
  * @param compression of what is written, where that makes it smaller
  * @param flush an entry waits at most this long for others to share an object with
  * @param state how often the whole state is archived, too, so that a restore need not begin at the first entry
  * @param keep how far back a restore must reach; zero for everything
+ * @param maxBacklogBytes of log that is not archived, above which the shard refuses appends; 0 for any number
  */
-public record ArchiveTarget(String place, Compression compression, Duration flush, Duration state, Duration keep) {
+public record ArchiveTarget(
+        String place, Compression compression, Duration flush, Duration state, Duration keep, long maxBacklogBytes) {
     private static final String SCHEME = "archive:";
 
     public ArchiveTarget {
@@ -27,6 +29,14 @@ public record ArchiveTarget(String place, Compression compression, Duration flus
         if (flush.toSeconds() < 1 || state.toSeconds() < 1 || keep.isNegative()) {
             throw new IllegalArgumentException("times of an archive are at least a second");
         }
+        if (maxBacklogBytes < 0) {
+            throw new IllegalArgumentException("an archive with a backlog of " + maxBacklogBytes + " bytes");
+        }
+    }
+
+    /** One that holds no append back. */
+    public ArchiveTarget(String place, Compression compression, Duration flush, Duration state, Duration keep) {
+        this(place, compression, flush, state, keep, 0);
     }
 
     static boolean isOne(String target) {
@@ -37,7 +47,7 @@ public record ArchiveTarget(String place, Compression compression, Duration flus
     public static ArchiveTarget parse(String text) {
         String[] words = text.strip().split(" +");
         Map<String, String> settings =
-                new HashMap<>(Map.of("compress", "zstd", "flush", "60", "state", "86400", "keep", "0"));
+                new HashMap<>(Map.of("compress", "zstd", "flush", "60", "state", "86400", "keep", "0", "backlog", "0"));
         for (int i = 1; i < words.length; i++) {
             String[] setting = words[i].split("=", 2);
             if (setting.length < 2 || settings.replace(setting[0], setting[1]) == null) {
@@ -49,7 +59,16 @@ public record ArchiveTarget(String place, Compression compression, Duration flus
                 ShipTarget.compression(settings.get("compress")),
                 seconds(settings.get("flush")),
                 seconds(settings.get("state")),
-                seconds(settings.get("keep")));
+                seconds(settings.get("keep")),
+                bytes(settings.get("backlog")));
+    }
+
+    private static long bytes(String text) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException("'" + text + "' is no number of bytes", e);
+        }
     }
 
     private static Duration seconds(String text) {
@@ -63,6 +82,7 @@ public record ArchiveTarget(String place, Compression compression, Duration flus
     @Override
     public String toString() {
         return SCHEME + place + " compress=" + compression.name().toLowerCase(Locale.ROOT) + " flush="
-                + flush.toSeconds() + " state=" + state.toSeconds() + " keep=" + keep.toSeconds();
+                + flush.toSeconds() + " state=" + state.toSeconds() + " keep=" + keep.toSeconds()
+                + (maxBacklogBytes == 0 ? "" : " backlog=" + maxBacklogBytes);
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.WallTimes;
+import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
@@ -44,6 +45,7 @@ final class Archiver implements Runnable, SlotSender {
 
     private final SlotSource source;
     private final ArchiveTarget target;
+    private final ArchiveBacklog backlog;
     private final Function<String, ArchiveStore> stores;
     private final Backoff backoff;
     private final SplittableRandom random;
@@ -66,6 +68,7 @@ final class Archiver implements Runnable, SlotSender {
     Archiver(SlotSource source, Function<String, ArchiveStore> stores, Backoff backoff, long seed) {
         this.source = source;
         this.target = ArchiveTarget.parse(source.target());
+        this.backlog = new ArchiveBacklog(source, target.maxBacklogBytes());
         this.stores = stores;
         this.backoff = backoff;
         this.random = new SplittableRandom(seed);
@@ -217,6 +220,7 @@ final class Archiver implements Runnable, SlotSender {
     private Optional<Gathered> gather(Archive archive, Lsn from) throws IOException {
         Gathered gathered = new Gathered();
         Lsn next = from;
+        Lsn end = source.shard().status().applied(); // what is there already shares an object, however urgent
         long begin = System.nanoTime();
         while (!closed && gathered.records.size() < OBJECT_BYTES) {
             source.checkLeads();
@@ -237,9 +241,11 @@ final class Archiver implements Runnable, SlotSender {
                 next = gathered.last.get().lsn().next();
             }
             if (gathered.worthConfirming == 0) { // confirmations alone are no reason to write
+                backlog.beginsAt(next);
                 begin = System.nanoTime();
                 evenNanos = entries.isEmpty() ? begin : evenNanos;
-            } else if (System.nanoTime() - begin >= target.flush().toNanos()) {
+            } else if (System.nanoTime() - begin >= target.flush().toNanos()
+                    || backlog.isUrgent() && next.compareTo(end) > 0) {
                 break;
             }
         }
@@ -349,6 +355,11 @@ final class Archiver implements Runnable, SlotSender {
     private ShipProgress progress() {
         Duration age = Duration.ofNanos(System.nanoTime() - evenNanos);
         return source.progress(new Lsn(archived), Optional.of(age), bytes, allFailures, problem);
+    }
+
+    @Override
+    public Optional<Rejected> backPressure() {
+        return backlog.refusal();
     }
 
     @Override

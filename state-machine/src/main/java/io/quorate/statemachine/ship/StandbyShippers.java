@@ -4,6 +4,7 @@ import io.quorate.statemachine.client.core.Backoff;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.slot.Slot;
 import java.time.Duration;
 import java.util.Collection;
@@ -81,6 +82,17 @@ public final class StandbyShippers implements AutoCloseable {
         });
         if (!closed) {
             wanted.forEach((key, source) -> running.computeIfAbsent(key, absent -> begin(source, key.condition())));
+        }
+        pushBack(shards);
+    }
+
+    private void pushBack(Collection<HostedShard> shards) {
+        Map<UUID, Rejected> refusals = new HashMap<>();
+        running.forEach((key, sender) -> sender.backPressure().ifPresent(why -> refusals.put(key.group(), why)));
+        for (HostedShard shard : shards) {
+            shard.shipping()
+                    .pushBack(
+                            Optional.ofNullable(refusals.get(shard.descriptor().groupId())));
         }
     }
 

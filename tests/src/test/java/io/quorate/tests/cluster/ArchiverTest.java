@@ -3,6 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.codahale.metrics.Counting;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
@@ -15,12 +16,15 @@ import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
@@ -159,8 +163,12 @@ class ArchiverTest {
     }
 
     private static void archiveTo(Path place, HostedShard leader) {
+        archiveTo(place, leader, "flush=1");
+    }
+
+    private static void archiveTo(Path place, HostedShard leader, String settings) {
         leader.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE).join();
-        String target = "archive:" + place + " flush=1";
+        String target = "archive:" + place + " " + settings;
         leader.changeSlot(new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false), PATIENCE)
                 .join();
     }
@@ -249,11 +257,56 @@ class ArchiverTest {
         writer.finish(new Archive.Content(lsn, lsn, time, time, first.history()));
     }
 
-    private static Lsn append(HostedShard leader, String text) {
+    /** Its entry is so large that a confirmation alone, counted as the average of its segment, is above the bound. */
+    @Test
+    void aboveItsBacklogOnlyThatShardRefusesAppendsUntilTheArchiveHasCaughtUpOrIsPaused() throws IOException {
+        Path place = mount();
+        unmount();
+        try (InProcessCluster cluster = new InProcessCluster(
+                        directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity());
+                Shipping shipping = new Shipping(cluster)) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            ShardDescriptor other = cluster.openEverywhere("s2", Ledger.NAME, List.of(cluster.peer("n1")));
+            HostedShard leader = cluster.leader(shard);
+            archiveTo(place, leader, "flush=3600 backlog=1000");
+            Lsn large = append(leader, "x".repeat(200_000));
+
+            awaitBackPressure(leader);
+            append(cluster.leader(other), "another shard");
+            leader.changeSlot(SlotCommand.of(Operation.PAUSE, SLOT), PATIENCE).join();
+            await().atMost(PATIENCE).until(() -> offer(leader, "paused") instanceof Committed);
+            leader.changeSlot(SlotCommand.of(Operation.RESUME, SLOT), PATIENCE).join();
+            awaitBackPressure(leader);
+
+            try (QuorateClient client = cluster.client(UnaryOperator.identity());
+                    Load load = Load.start(client.shard(shard.shard()), 1, 100)) {
+                Counting refused = leader.metrics()
+                        .getCounters((name, metric) -> name.contains("archive_behind"))
+                        .values()
+                        .iterator()
+                        .next();
+                long before = refused.getCount();
+                await("a client tries again").atMost(PATIENCE).until(() -> refused.getCount() > before + 1);
+                mount();
+                load.awaitMore(1);
+            }
+            assertThat(shipping.progress(shard, SLOT).orElseThrow().applied()).isGreaterThanOrEqualTo(large);
+        }
+    }
+
+    private static void awaitBackPressure(HostedShard leader) {
+        await().atMost(PATIENCE)
+                .until(() -> offer(leader, "more") instanceof Rejected rejected
+                        && rejected.reason() == RejectReason.ARCHIVE_BEHIND);
+    }
+
+    private static AppendOutcome offer(HostedShard leader, String text) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
-        return ((Committed)
-                        leader.append(record, WriteConcern.MAJORITY, PATIENCE).join())
-                .lsn();
+        return leader.append(record, WriteConcern.MAJORITY, PATIENCE).join();
+    }
+
+    private static Lsn append(HostedShard leader, String text) {
+        return ((Committed) offer(leader, text)).lsn();
     }
 
     private static void awaitProblem(Shipping shipping, ShardDescriptor shard, String text) {

@@ -33,7 +33,9 @@ public enum RejectReason {
     /** What was shipped does not follow what the standby has: it has to be sent from there on. */
     GAP(15, true),
     /** What was shipped is of a log that went another way than the standby's. */
-    OTHER_HISTORY(16, false);
+    OTHER_HISTORY(16, false),
+    /** More of the shard's log waits for its archive than that allows: appends are refused until it has caught up. */
+    ARCHIVE_BEHIND(17, true);
 
     private final int code;
     private final boolean retryable;

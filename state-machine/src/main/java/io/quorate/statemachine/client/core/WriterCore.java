@@ -155,7 +155,7 @@ final class WriterCore {
                 search.notLeader(event.address(), event.hint(), now);
                 pause.begin(now);
             }
-            case QUEUE_FULL, DISK_FULL, SESSION_FULL, TOO_MANY_SESSIONS -> pause.begin(now);
+            case QUEUE_FULL, DISK_FULL, ARCHIVE_BEHIND, SESSION_FULL, TOO_MANY_SESSIONS -> pause.begin(now);
             case SESSION_EXPIRED -> backlog.expired(append.session());
             case DEADLINE -> {
                 // The node's clock for it ran out; ours decides.
