@@ -29,7 +29,7 @@
 
   <build>
     <plugins>
-      <!-- The simulated disk of wal's tests, as source: a jar of tests would be missing in builds that compile none, as the launcher's. -->
+      <!-- The simulated disk and the fuzzer of wal's tests, as source: a jar of tests would be missing in builds that compile none, as the launcher's. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -44,6 +44,8 @@
               <testIncludes>
                 <include>io/quorate/statemachine/**/*.java</include>
                 <include>io/quorate/wal/io/SimulatedDisk.java</include>
+                <include>io/quorate/wal/log/Fuzz.java</include>
+                <include>io/quorate/wal/log/Logs.java</include>
               </testIncludes>
             </configuration>
           </execution>

@@ -45,6 +45,9 @@ public record ArchiveTarget(
 
     /** @throws IllegalArgumentException if it is none; says why */
     public static ArchiveTarget parse(String text) {
+        if (!isOne(text)) {
+            throw new IllegalArgumentException("'" + text + "' does not begin with " + SCHEME);
+        }
         String[] words = text.strip().split(" +");
         Map<String, String> settings =
                 new HashMap<>(Map.of("compress", "zstd", "flush", "60", "state", "86400", "keep", "0", "backlog", "0"));

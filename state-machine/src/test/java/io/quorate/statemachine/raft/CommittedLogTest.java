@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.SimulatedDisk;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
@@ -14,16 +15,19 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.segment.LogIdentity;
+import io.quorate.wal.segment.LogLimits;
 import io.quorate.wal.slot.SlotNeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -134,6 +138,34 @@ class CommittedLogTest {
         commit(61, 62, NOTHING);
         checkpoint(62, NOTHING);
         assertThat(spans()).isEmpty();
+    }
+
+    @Test
+    void whoAppliesTouchesNoDiskAndEntriesAreWrittenWithoutAnFsyncUntilACheckpointAsks() throws IOException {
+        SimulatedDisk disk = new SimulatedDisk();
+        Executor nobody = task -> {};
+        LogLimits limits = new LogLimits(64 << 10, Duration.ofHours(1), Duration.ofSeconds(1));
+        log = new CommittedLog(
+                new SlotSegments(new SimulatedSpans(disk), limits, IDENTITY, nobody),
+                this::readFromOther,
+                nobody,
+                () -> {});
+        log.opened(Lsn.ZERO, need(0, 1));
+        commit(1, 1, need(0, 1));
+        log.doNext(); // makes the segment
+        int syncs = disk.directory("0").syncs();
+
+        for (int lsn = 2; lsn <= 50; lsn++) {
+            int steps = disk.steps();
+            commit(lsn, lsn, need(0, 1));
+            assertThat(disk.steps()).isEqualTo(steps);
+            log.doNext();
+        }
+
+        assertThat(read(1)).isEqualTo(entries(1, 50));
+        assertThat(disk.directory("0").syncs()).isEqualTo(syncs);
+        log.makeDurable(new Lsn(50));
+        assertThat(disk.directory("0").syncs()).isEqualTo(syncs + 1);
     }
 
     @Test

@@ -26,17 +26,7 @@ public final class Partition implements AutoCloseable {
     private static final AtomicBoolean THERE = new AtomicBoolean();
 
     /** To stand before the services of each node. */
-    static final ServerInterceptor HEARTBEATS = new ServerInterceptor() {
-        @Override
-        public <Q, A> ServerCall.Listener<Q> interceptCall(
-                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            if (THERE.get() && call.getMethodDescriptor().getFullMethodName().equals("quorate.Peer/Heartbeat")) {
-                call.close(Status.UNAVAILABLE.withDescription("partition"), new Metadata());
-                return new ServerCall.Listener<>() {};
-            }
-            return next.startCall(call, headers);
-        }
-    };
+    static final ServerInterceptor HEARTBEATS = refusing("quorate.Peer/Heartbeat", THERE);
 
     private final Set<String> isolated = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> last = new ConcurrentHashMap<>();
@@ -55,6 +45,22 @@ public final class Partition implements AutoCloseable {
             checkEntries(local.toString(), (AppendEntriesRequestProto) arguments[1]);
             return false;
         });
+    }
+
+    /** Refuses the calls of one method while a flag is set. */
+    static ServerInterceptor refusing(String method, AtomicBoolean refuses) {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                if (refuses.get()
+                        && call.getMethodDescriptor().getFullMethodName().equals(method)) {
+                    call.close(Status.UNAVAILABLE.withDescription("partition"), new Metadata());
+                    return new ServerCall.Listener<>() {};
+                }
+                return next.startCall(call, headers);
+            }
+        };
     }
 
     private boolean check(Object local, Object remote, Object... arguments) {

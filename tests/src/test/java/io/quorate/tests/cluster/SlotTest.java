@@ -17,6 +17,7 @@ import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.slot.Slot.Condition;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +97,10 @@ class SlotTest {
     @Test
     void whatASlotNeedsIsOnEveryMemberWhateverBecomesOfThem() {
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), SlotTest::forgetful)) {
+            AtomicBoolean withheld = new AtomicBoolean();
+            for (String node : List.of("n1", "n2", "n3")) {
+                cluster.intercept(node, Partition.refusing("quorate.Peer/Entries", withheld));
+            }
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             SlotCommand early = new SlotCommand(Operation.CREATE, "reader", Lsn.ZERO, 0);
             assertThat(change(cluster, shard, early)).isInstanceOf(Rejected.class);
@@ -110,10 +116,21 @@ class SlotTest {
                 awaitPurged(cluster, shard, lastOfBehind);
                 cluster.start(behind); // installs a snapshot
 
+                withheld.set(true);
                 Peer fresh = cluster.define("n4");
                 cluster.start("n4");
                 cluster.open("n4", shard);
                 cluster.leader(shard).membership().put(fresh, PATIENCE).join();
+                await("what is being fetched is not said to be gone")
+                        .atMost(PATIENCE)
+                        .ignoreExceptions()
+                        .untilAsserted(() -> assertThat(cluster.shard("n4", shard)
+                                        .tail(begin.next(), SliceLimits.DEFAULT, Duration.ZERO))
+                                .failsWithin(PATIENCE)
+                                .withThrowableThat()
+                                .withCauseInstanceOf(ReadUnavailableException.class)
+                                .withMessageContaining("not here yet"));
+                withheld.set(false);
                 cluster.stop(cluster.awaitLeader(shard)); // a failover
                 load.awaitMore(100);
                 load.stop();

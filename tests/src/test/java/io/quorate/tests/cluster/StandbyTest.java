@@ -183,6 +183,12 @@ class StandbyTest {
                         .failsWithin(PATIENCE)
                         .withThrowableOfType(ExecutionException.class)
                         .withMessageContaining("standby");
+                await("but not older than is asked for").atMost(PATIENCE).untilAsserted(() -> assertThat(
+                                second.leader(copy)
+                                        .readBarrier(new ReadConsistency.BoundedStaleness(Duration.ZERO), PATIENCE))
+                        .failsWithin(PATIENCE)
+                        .withThrowableOfType(ExecutionException.class)
+                        .withMessageContaining("ms old, more than 0 ms"));
 
                 await().atMost(PATIENCE).until(() -> ships.progress(shard, SLOT)
                         .filter(now -> now.problem().isEmpty())

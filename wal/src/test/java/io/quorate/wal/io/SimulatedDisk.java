@@ -32,6 +32,7 @@ public final class SimulatedDisk implements Directory {
     private int steps;
     private int syncs;
     private boolean lies;
+    private Runnable duringSync = () -> {};
     /** Files that may still be created, or made longer. */
     private int room = Integer.MAX_VALUE;
 
@@ -145,6 +146,14 @@ public final class SimulatedDisk implements Directory {
             throw new IOException("No space left on device");
         }
         room--;
+    }
+
+    /** The next fsync of a file lasts until that is done. */
+    public void duringNextSync(Runnable meanwhile) {
+        duringSync = () -> {
+            duringSync = () -> {};
+            meanwhile.run();
+        };
     }
 
     public int steps() {
@@ -337,6 +346,7 @@ public final class SimulatedDisk implements Directory {
         public void sync() throws IOException {
             step();
             syncs++;
+            duringSync.run();
             if (!lies) {
                 content.durable = content.now;
                 content.changes.clear();

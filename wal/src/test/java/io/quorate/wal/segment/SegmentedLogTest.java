@@ -21,9 +21,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +74,37 @@ class SegmentedLogTest {
         try (SegmentedLog again = open()) {
             assertThat(LogLife.readAll(again)).hasSize(writers * each);
             assertThat(again.mended()).isEmpty();
+        }
+    }
+
+    @Test
+    void appendsThatComeDuringAnFsyncShareTheNextUnlessEachAsksForItsOwn() throws Exception {
+        assertThat(syncsOfEightAppends(Durability.GROUP_COMMIT)).isEqualTo(2);
+        assertThat(syncsOfEightAppends(Durability.SYNC)).isEqualTo(8);
+    }
+
+    private static int syncsOfEightAppends(Durability durability) throws Exception {
+        SimulatedDisk disk = new SimulatedDisk();
+        try (SegmentedLog log = SegmentedLog.open(disk, LogLife.IDENTITY, LogLife.SMALL)) {
+            Callable<Lsn> append = () -> log.append(record("entry"), 1, 0, durability);
+            List<FutureTask<Lsn>> others = IntStream.range(0, 7)
+                    .mapToObj(i -> new FutureTask<>(append))
+                    .toList();
+            int before = disk.syncs();
+            disk.duringNextSync(() -> others.forEach(SegmentedLogTest::runUntilItWaits));
+            append.call();
+            for (FutureTask<Lsn> other : others) {
+                assertThat(other.get(60, TimeUnit.SECONDS)).isLessThanOrEqualTo(log.durable());
+            }
+            return disk.syncs() - before;
+        }
+    }
+
+    private static void runUntilItWaits(Runnable task) {
+        Thread thread = new Thread(task);
+        thread.start();
+        while (thread.isAlive() && LockSupport.getBlocker(thread) == null) {
+            Thread.yield();
         }
     }
 

@@ -68,11 +68,13 @@ class ShippedFormsTest {
 
     @Test
     void compressionNeverMakesThingsLarger() {
-        Bytes noise = noise(new Random(1), 10_000);
+        Bytes noise = noise(new Random(1), 1 << 20);
         Bytes zeros = Bytes.wrap(new byte[10_000]);
-        int plain = entries(3, noise).encode(Compression.NONE).length();
+        int plain = entries(3, zeros).encode(Compression.NONE).length();
         for (Compression compression : List.of(Compression.LZ4, Compression.ZSTD)) {
-            assertThat(entries(3, noise).encode(compression).length()).isLessThanOrEqualTo(plain);
+            assertThat(entries(1, noise).encode(compression).length())
+                    .as("once: noise that repeats does compress")
+                    .isEqualTo(entries(1, noise).encode(Compression.NONE).length());
             assertThat(entries(3, zeros).encode(compression).length()).isLessThan(plain / 10);
             assertThat(entries(1, Bytes.EMPTY).encode(compression))
                     .as("too small to be worth it")
