@@ -114,6 +114,11 @@ final class RestoreCommand extends OnOneShard implements Runnable {
                     lsn == null ? ArchiveRestore.Until.END : new ArchiveRestore.Until(lsn, Long.MAX_VALUE);
             ArchiveRestore.Until until = time == null ? entry : entry.orAt(time, manifest);
             manifest.path(Lsn.ZERO, until.lsn(), until.millis());
+            if (time != null && manifest.times().upTo(time).estimated()) {
+                output().note("the archive's times around " + time
+                        + " are estimates, and may be off by as long as the shard was idle or"
+                        + " down: look at what is restored, or use --to-lsn");
+            }
             return until;
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.NOT_FOUND, e.getMessage(), e);

@@ -264,9 +264,9 @@ final class Archiver implements Runnable, SlotSender {
 
     private void date(Archive archive, Lsn lsn, long epoch, long millis) {
         long behind = source.shard().shipping().clockBehindMillis();
-        archive.date(
-                new WallTimes.Span(lsn, epoch, millis, behind),
-                source.shard().status().epoch());
+        boolean earlier = epoch != source.shard().status().epoch();
+        source.checkLeads(); // else it is not the clock of this epoch's leader
+        archive.date(new WallTimes.Span(lsn, epoch, millis, behind, earlier));
     }
 
     private String unique() {

@@ -86,9 +86,9 @@ public final class Archive {
         return manifest;
     }
 
-    /** Notes what the wall clock of the leader of an epoch shows; it is written with the next piece. */
-    public void date(WallTimes.Span seen, long leaderEpoch) {
-        manifest = manifest.with(manifest.times().with(seen, leaderEpoch));
+    /** Notes what the wall clock of the leader shows; it is written with the next piece. */
+    public void date(WallTimes.Span seen) {
+        manifest = manifest.with(manifest.times().with(seen));
     }
 
     /** What a piece that is to be written holds. */

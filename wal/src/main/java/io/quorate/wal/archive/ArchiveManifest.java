@@ -18,7 +18,7 @@ import java.util.Optional;
  * QUORATE-ARCHIVE 2 CRC32C-of-the-rest-in-8-hex-digits
  * shard NAME APPLICATION
  * history HEX                            {@link LogHistory} of the log
- * clock FIRST EPOCH MILLIS BEHIND-MILLIS {@link WallTimes}; none in version 1, whose cluster times are taken for wall times
+ * clock FIRST EPOCH MILLIS BEHIND-MILLIS ESTIMATED     {@link WallTimes}; version 1 has none: its cluster times are the estimate
  * log FIRST LAST FROM-MILLIS TO-MILLIS BYTES CRC OBJECT 1
  * state LSN LSN MILLIS MILLIS BYTES CRC OBJECTS COUNT
  * </pre>
@@ -231,8 +231,8 @@ public record ArchiveManifest(
                 .append(HexFormat.of().formatHex(history.encode().toArray()))
                 .append('\n');
         for (WallTimes.Span span : times.spans()) {
-            text.append(
-                    CLOCK + span.first() + " " + span.epoch() + " " + span.millis() + " " + span.behindMillis() + "\n");
+            text.append(CLOCK + span.first() + " " + span.epoch() + " " + span.millis() + " " + span.behindMillis()
+                    + " " + span.estimated() + "\n");
         }
         for (ArchivePiece piece : pieces) {
             text.append(String.format(
@@ -275,7 +275,7 @@ public record ArchiveManifest(
                     .map(ArchiveManifest::piece)
                     .toList();
             List<WallTimes.Span> spans = text.startsWith(FIRST_MAGIC)
-                    ? List.of(new WallTimes.Span(new Lsn(1), 0, 0, 0))
+                    ? List.of(new WallTimes.Span(new Lsn(1), 0, 0, 0, true))
                     : lines.stream()
                             .filter(one -> one.startsWith(CLOCK))
                             .map(ArchiveManifest::span)
@@ -292,7 +292,8 @@ public record ArchiveManifest(
                 new Lsn(Long.parseLong(words[1])),
                 Long.parseLong(words[2]),
                 Long.parseLong(words[3]),
-                Long.parseLong(words[4]));
+                Long.parseLong(words[4]),
+                Boolean.parseBoolean(words[5]));
     }
 
     private static ArchivePiece piece(String line) {

@@ -26,8 +26,9 @@ public record WallTimes(List<Span> spans) {
      *
      * @param millis cluster time of the first
      * @param behindMillis wall time less cluster time
+     * @param estimated whether that was not seen by the leader of this epoch
      */
-    public record Span(Lsn first, long epoch, long millis, long behindMillis) {
+    public record Span(Lsn first, long epoch, long millis, long behindMillis, boolean estimated) {
         long wallMillis() {
             return millis + behindMillis;
         }
@@ -38,8 +39,9 @@ public record WallTimes(List<Span> spans) {
      *
      * @param lsn no entry behind it is from before the moment
      * @param millis nor one of a later cluster time
+     * @param estimated whether it rests on a span that is
      */
-    public record Bound(Lsn lsn, long millis) {}
+    public record Bound(Lsn lsn, long millis, boolean estimated) {}
 
     public WallTimes {
         spans = spans.stream().sorted(Comparator.comparing(Span::first)).toList();
@@ -51,16 +53,11 @@ public record WallTimes(List<Span> spans) {
                 .reduce((earlier, later) -> later);
     }
 
-    /**
-     * With what a leader sees now. Of an earlier epoch, what its own leader saw stands; within one a clock is followed forward only.
-     *
-     * @param leaderEpoch in which it leads
-     */
-    WallTimes with(Span seen, long leaderEpoch) {
+    /** With what a leader sees now. Of an earlier epoch, what its own leader saw stands; within one a clock is followed forward only. */
+    WallTimes with(Span seen) {
         boolean known = spanOf(seen.first())
                 .filter(span -> span.epoch() == seen.epoch())
-                .filter(span ->
-                        seen.epoch() != leaderEpoch || seen.behindMillis() < span.behindMillis() + TOLERANCE_MILLIS)
+                .filter(span -> seen.estimated() || seen.behindMillis() < span.behindMillis() + TOLERANCE_MILLIS)
                 .isPresent();
         Stream<Span> others = spans.stream().filter(span -> !span.first().equals(seen.first()));
         return known
@@ -86,15 +83,20 @@ public record WallTimes(List<Span> spans) {
     public Bound upTo(Instant moment) {
         long wall = moment.toEpochMilli();
         long millis = wall;
+        boolean estimated = false;
         for (int i = 0; i < spans.size(); i++) {
             Span span = spans.get(i);
             if (span.wallMillis() > wall || i > 0 && span.millis() > millis) {
                 requireLater(spans.subList(i, spans.size()), moment);
-                return new Bound(new Lsn(span.first().value() - 1), i > 0 ? millis : wall - span.behindMillis());
+                return new Bound(
+                        new Lsn(span.first().value() - 1),
+                        i > 0 ? millis : wall - span.behindMillis(),
+                        estimated || span.estimated() && span.millis() <= millis);
             }
             millis = wall - span.behindMillis();
+            estimated = span.estimated();
         }
-        return new Bound(new Lsn(Long.MAX_VALUE), millis);
+        return new Bound(new Lsn(Long.MAX_VALUE), millis, estimated);
     }
 
     private static void requireLater(List<Span> rest, Instant moment) {

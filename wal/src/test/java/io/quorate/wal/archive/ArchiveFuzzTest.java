@@ -32,7 +32,7 @@ class ArchiveFuzzTest {
         directory = Files.createTempDirectory("archive");
         store = new DirectoryArchiveStore(directory);
         Archive archive = Archive.open(store, new ShardId("s1"), "kv");
-        archive.date(new WallTimes.Span(new Lsn(1), 1, 1, -7), 1);
+        archive.date(new WallTimes.Span(new Lsn(1), 1, 1, -7, false));
         ArchiveTest.addLog(archive, "a", 1, 3);
         ArchiveTest.addState(archive, "b", 3);
         sealed().putIfAbsent("sealed", Bytes.utf8("content"));
