@@ -163,7 +163,7 @@ final class MemberChanges {
         // before it can apply anything; also where it is a member by an earlier call that was broken off
         skips.tell(descriptor, peer, deadline);
         if (vote && present.isPresent() && present.get().role() == Role.VOTER) {
-            takePart(shard, peer, Role.VOTER, deadline);
+            awaitRole(shard, peer, Role.VOTER, deadline);
             noteMembers(shard, deadline);
             return;
         }
@@ -202,15 +202,14 @@ final class MemberChanges {
     /** May take hours. */
     private void catchUp(ShardDescriptor shard, Peer peer) {
         admission.awaitCaughtUp(shard.shard(), peer);
-        takePart(shard.shard(), peer, Role.OBSERVER, calls.deadline());
+        awaitRole(shard.shard(), peer, Role.OBSERVER, calls.deadline());
         // a skip that was decided while the leader brought it up to date did not ask this peer
         skips.tell(shard, peer, calls.deadline());
     }
 
     private void giveVote(ShardDescriptor shard, Peer peer) {
-        admission.awaitCaughtUp(shard.shard(), peer); // opened anew, it applies again from its checkpoint on
         admission.put(shard, peer.withRole(Role.VOTER));
-        takePart(shard.shard(), peer, Role.VOTER, calls.deadline());
+        awaitRole(shard.shard(), peer, Role.VOTER, calls.deadline());
     }
 
     private static boolean isAtLeast(JsonNode status, Peer peer, Role role) {
@@ -229,12 +228,7 @@ final class MemberChanges {
         noteMembers(shard, calls.deadline());
     }
 
-    /**
-     * Opens the shard anew on a node that learned its role by a change of configuration: Ratis leaves a division that began as
-     * an observer in its starting state, in which it neither votes nor takes snapshots, until it is opened again. Who takes part
-     * already is left alone, so that this may be repeated.
-     */
-    private void takePart(ShardId shard, Peer peer, Role role, long deadline) {
+    private void awaitRole(ShardId shard, Peer peer, Role role, long deadline) {
         calls.eventually(deadline, peer.id().node() + " to learn that it is " + role, () -> {
             boolean knows = calls.statusOf(shard, peer.address())
                     .filter(status -> isAtLeast(status, peer, role))
@@ -244,7 +238,6 @@ final class MemberChanges {
             }
             return ClusterCalls.none();
         });
-        calls.call(peer.address(), "shard.reopen", ClusterCalls.none().put("shard", shard.value()), patience);
     }
 
     /** Makes the node at an address part of the cluster, if it is not. */

@@ -114,7 +114,6 @@ final class NodeOperations implements AdminHandler {
         changes.put("shard.open", this::openShard);
         changes.put("shard.lead", this::leadShard);
         changes.put("shard.close", this::closeShard);
-        changes.put("shard.reopen", this::reopenShard);
         changes.put("peer.put", this::putPeer);
         changes.put("peer.remove", this::removePeer);
         changes.put("leader.transfer", this::transfer);
@@ -310,16 +309,6 @@ final class NodeOperations implements AdminHandler {
     }
 
     /** Unless it takes part as the member that it is: a leader whose group is closed hands nothing over. */
-    private JsonNode reopenShard(JsonNode arguments) {
-        ShardId shard = shard(arguments).descriptor().shard();
-        try {
-            shards().reopenIdle(shard);
-        } catch (IOException e) {
-            throw new AdminException("FAILED", "shard " + shard + " cannot be opened again: " + e.getMessage(), e);
-        }
-        return DescriptorJson.object().put("reopened", shard.value());
-    }
-
     /** A descriptor: a later life of the shard stays. */
     private JsonNode closeShard(JsonNode arguments) {
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);

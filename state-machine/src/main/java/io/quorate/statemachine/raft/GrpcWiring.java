@@ -73,7 +73,7 @@ public final class GrpcWiring {
     }
 
     static Parameters parameters(
-            Optional<TlsFiles> tls, GrpcServices.Customizer services, ServerServiceDefinition peers)
+            Optional<TlsFiles> tls, GrpcServices.Customizer services, ServerServiceDefinition peers, RatisRoles roles)
             throws SSLException {
         Parameters parameters = new Parameters();
         tls.ifPresent(files -> GrpcConfigKeys.TLS.setConf(
@@ -88,7 +88,7 @@ public final class GrpcWiring {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             context.ifPresent(builder::sslContext);
             if (types.contains(GrpcServices.Type.SERVER)) {
-                builder.addService(peers);
+                builder.addService(peers).intercept(roles);
             }
             return services.customize(builder, types);
         });

@@ -103,16 +103,6 @@ final class RaftView implements GroupView {
         }
     }
 
-    /** Whether Ratis has this replica do what its role in the configuration is; not always where it learned that role late. */
-    boolean takesPart() {
-        boolean observes = peers().stream()
-                .anyMatch(peer -> peer.id().equals(self()) && !peer.role().votes());
-        return running() == PeerCalls.Running.RUNS
-                && open().map(division -> division.getInfo().getCurrentRole())
-                        .filter(role -> (role == RaftPeerRole.LISTENER) == observes)
-                        .isPresent();
-    }
-
     /**
      * False while this replica leads but has not yet applied what earlier leaders committed. Ratis says so before {@link
      * GroupEvents#leaderReady}: the last of it may not be in the store yet, but {@link AppliedState#clusterTimeMillis} covers it.

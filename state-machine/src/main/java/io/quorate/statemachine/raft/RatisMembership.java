@@ -75,6 +75,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
                     "a " + peer.role() + " cannot be a member: Ratis has no such role, and would make it a full voter");
         }
         if (view.peers().contains(peer)) {
+            senders.markMembersCaughtUp(); // the change may have outlasted who asked for it
             return CompletableFuture.completedFuture(null);
         }
         List<Peer> wanted = new ArrayList<>(view.peers());
@@ -126,6 +127,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
         SetConfigurationRequest request = new SetConfigurationRequest(
                 calls.clientId(), server.get().getId(), group, calls.nextCallId(), arguments);
         return run(() -> server.get().setConfigurationAsync(request), timeout)
+                .thenRun(senders::markMembersCaughtUp)
                 .exceptionallyCompose(
                         failure -> CompletableFuture.failedFuture(MembershipFailures.ofChange(CHANGE, failure)));
     }

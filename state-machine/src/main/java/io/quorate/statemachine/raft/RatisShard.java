@@ -351,11 +351,6 @@ final class RatisShard implements HostedShard, GroupEvents {
         health.close();
     }
 
-    /** As {@link RaftView#takesPart}. */
-    boolean takesPart() {
-        return view.takesPart();
-    }
-
     /** Closes the Ratis group. */
     void closeGroup() {
         view.open().ifPresent(RaftServer.Division::close);

@@ -89,7 +89,8 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                     config.tls(),
                     services.apply(this),
                     GrpcPeerCalls.service(
-                            new PeerService(config, lives, alone, executors, this::server, () -> stopping)));
+                            new PeerService(config, lives, alone, executors, this::server, () -> stopping)),
+                    new RatisRoles(this::server));
             sync.install(parameters);
             nodes.share(parameters);
             this.server = build(parameters);
@@ -172,15 +173,6 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     public void reopen(ShardId shard) throws IOException {
         alone.checkNotRefused();
         lives.reopen(shard);
-    }
-
-    /** As {@link #reopen}, but leaves a replica alone that does what its role in the shard is. */
-    public void reopenIdle(ShardId shard) throws IOException {
-        if (lives.all().stream()
-                .map(ShardLives.Served::shard)
-                .noneMatch(replica -> replica.descriptor().shard().equals(shard) && replica.takesPart())) {
-            reopen(shard);
-        }
     }
 
     private ShardLives.Served serve(ShardFile file) {

@@ -90,18 +90,20 @@ final class Senders {
     }
 
     /**
-     * To be called before members change. Ratis takes who came in as a listener, or whose sender was restarted, for a newcomer as long as this
+     * To be called before and after members change. Ratis takes who came in as a listener, or whose sender was restarted, for a newcomer as long as this
      * replica leads ({@code LeaderStateImpl.checkStaging}, 3.3.0). While the next one is brought up to date its answers would commit nothing,
      * it would be waited for, and if that change failed it would be sent nothing any more.
      */
     void markMembersCaughtUp() {
         for (Sender sender : running) {
             RaftServer.Division division = sender.getServer();
-            synchronized (division) { // as Ratis, where it looks at newcomers
-                if (division.getRaftConf().getPeer(sender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                        != null) {
+            RaftConfiguration members = division.getRaftConf();
+            if (sender.getLeaderState().isFollowerBootstrapping(sender.getFollower())
+                    && members.getPeer(sender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null) {
+                synchronized (division) { // as Ratis, where it looks at newcomers
                     markCaughtUp(sender.getFollower());
                 }
+                sender.triggerHeartbeat(); // which ends its starting state
             }
         }
     }

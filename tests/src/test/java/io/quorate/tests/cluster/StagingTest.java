@@ -2,6 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.topology.Peer;
@@ -33,6 +34,50 @@ class StagingTest {
                 .join();
     }
 
+    private static Peer letObserve(InProcessCluster cluster, ShardDescriptor shard) {
+        Peer second = cluster.define("n2");
+        cluster.start("n2");
+        cluster.open("n2", shard);
+        cluster.leader(shard)
+                .membership()
+                .put(second.withRole(Role.OBSERVER), PATIENCE)
+                .join();
+        return second;
+    }
+
+    private static void awaitApplied(HostedShard replica, Committed entry) {
+        await().atMost(PATIENCE).until(() -> replica.status().applied().equals(entry.lsn()));
+    }
+
+    @Test
+    void anObserverOutlivesItsLeaderAndVotesOnceItCounts() {
+        try (Partition partition = new Partition();
+                InProcessCluster cluster =
+                        new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            append(cluster.leader(shard), "alone", WriteConcern.ALL, PATIENCE);
+            Peer second = letObserve(cluster, shard);
+            HostedShard observer = cluster.shard("n2", shard);
+            awaitApplied(observer, append(cluster.leader(shard), "observed", WriteConcern.ALL, PATIENCE));
+            cluster.stop("n1");
+            cluster.start("n1");
+            HostedShard leader = cluster.leader(shard);
+            awaitApplied(observer, append(leader, "again", WriteConcern.ALL, PATIENCE));
+
+            long joint = leader.status().committedIndex() + 1;
+            partition.withholdBehind(second.id().toString(), joint);
+            leader.membership().put(second, PATIENCE);
+            await().atMost(PATIENCE).until(() -> leader.status().committedIndex() == joint);
+            cluster.stop("n1");
+            partition.heal();
+            cluster.start("n1");
+
+            assertThat(append(cluster.leader(shard), "elected by both", WriteConcern.ALL, PATIENCE)
+                            .missing())
+                    .isEmpty();
+        }
+    }
+
     @Test
     void whoCameAsAnObserverCommitsEntriesWhileTheNextIsBroughtUpToDate() {
         try (InProcessCluster cluster =
@@ -40,10 +85,7 @@ class StagingTest {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             HostedShard leader = cluster.leader(shard);
             append(leader, "alone", WriteConcern.ALL, PATIENCE);
-            Peer second = cluster.define("n2");
-            cluster.start("n2");
-            cluster.open("n2", shard);
-            leader.membership().put(second.withRole(Role.OBSERVER), PATIENCE).join();
+            Peer second = letObserve(cluster, shard);
             leader.membership().put(second, PATIENCE).join();
             assertThatThrownBy(leader.membership().put(second.withRole(Role.OBSERVER), PATIENCE)::join)
                     .hasMessageContaining("remove it and add it again");

@@ -83,7 +83,7 @@ class PeerProgressTest {
     @Test
     void aPeerObservesUntilItHasAppliedTheLogWhichMayTakeLongerThanTheCommandsPatience() throws IOException {
         try (Nodes nodes =
-                new Nodes(directory, node -> node.equals("n2") ? new Ledger(this::applySlowlyOnce) : new Ledger())) {
+                new Nodes(directory, node -> node.equals("n2") ? new Ledger(this::applySlowly) : new Ledger())) {
             nodes.start("n1");
             nodes.start("n2");
             try (ClusterAdmin admin = nodes.admin();
@@ -111,12 +111,11 @@ class PeerProgressTest {
         }
     }
 
-    private void applySlowlyOnce(LogEntry entry) {
+    private void applySlowly(LogEntry entry) {
         long lsn = entry.lsn().value();
-        if (applied.getAndAccumulate(lsn, Math::max) < lsn) {
-            new CompletableFuture<>()
-                    .completeOnTimeout(lsn, APPLY_MILLIS, TimeUnit.MILLISECONDS)
-                    .join();
-        }
+        applied.set(lsn);
+        new CompletableFuture<>()
+                .completeOnTimeout(lsn, APPLY_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
     }
 }
