@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -51,6 +52,25 @@ final class LogTailer {
         this.state = state;
         this.kept = kept;
         this.executor = executor;
+    }
+
+    /** The entries of the application, without those that were skipped: a reader would do what the shard did not. */
+    CompletableFuture<LogSlice> applied(Lsn from, SliceLimits limits, long deadlineNanos) {
+        return tail(from, entry -> entry.kind() == EntryKind.USER, limits, deadlineNanos)
+                .thenCompose(slice -> {
+                    Set<Lsn> skipped = slice.entries().isEmpty()
+                            ? Set.of()
+                            : state.reader().skipped(from, slice.next());
+                    if (skipped.isEmpty()) {
+                        return CompletableFuture.completedFuture(slice);
+                    }
+                    List<LogEntry> rest = slice.entries().stream()
+                            .filter(entry -> !skipped.contains(entry.lsn()))
+                            .toList();
+                    return rest.isEmpty()
+                            ? applied(slice.next(), limits, deadlineNanos)
+                            : CompletableFuture.completedFuture(new LogSlice(rest, slice.next()));
+                });
     }
 
     /** @param wanted others are left out */

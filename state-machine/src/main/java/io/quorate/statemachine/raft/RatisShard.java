@@ -142,7 +142,7 @@ final class RatisShard implements HostedShard, GroupEvents {
 
     @Override
     public CompletableFuture<LogSlice> tail(Lsn from, SliceLimits limits, Duration wait) {
-        return tailer.tail(from, entry -> entry.kind() == EntryKind.USER, limits, System.nanoTime() + wait.toNanos());
+        return tailer.applied(from, limits, System.nanoTime() + wait.toNanos());
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import java.io.IOException;
@@ -70,6 +71,10 @@ class SkipEntryTest extends PoisonedShard {
             assertEqualDigests(admin, last, "n1", "n2", "n3");
             assertThat(kept("n1", poison)).isEmpty();
             assertThat(kept("n2", last)).isEqualTo("good again");
+            assertThat(admin.tail(SHARD, poison, Nodes.PATIENCE).entries())
+                    .as("what subscribers are given")
+                    .extracting(LogEntry::lsn)
+                    .containsExactly(last);
 
             // one that installs a snapshot, and one that was told when it joined
             admin.addPeer(SHARD, nodes.start("n4"), true);

@@ -29,7 +29,7 @@ public interface ReplicatedLog extends AutoCloseable {
     CompletableFuture<Lsn> readBarrier(ReadConsistency consistency, Duration timeout);
 
     /**
-     * Entries of the application from an LSN on, from this replica's own log; only what is committed and applied here. Answers at
+     * Entries of the application from an LSN on, from this replica's own log; only what is committed and applied here, so none that was skipped. Answers at
      * once where there are some, else as soon as the first is applied, and with none once {@code wait} is over.
      *
      * @param from at least 1
