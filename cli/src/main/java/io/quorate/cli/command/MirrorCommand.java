@@ -9,6 +9,7 @@ import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.statemachine.subscribe.KvFilter;
 import io.quorate.statemachine.subscribe.KvMirror;
+import io.quorate.statemachine.subscribe.KvSource;
 import io.quorate.statemachine.subscribe.SameShard;
 import io.quorate.statemachine.subscribe.Subscription;
 import io.quorate.topology.ShardDescriptor;
@@ -137,8 +138,7 @@ final class MirrorCommand extends OnOneShard implements Runnable {
             try (QuorateClient here = cluster().client(from);
                     QuorateClient there = cluster().clientOf(other.addresses())) {
                 KvMirror mirror = new KvMirror(
-                        KvClient.of(here.shard(shard())),
-                        from.groupId(),
+                        new KvSource(admin, from, KvClient.of(here.shard(shard()))),
                         KvClient.of(there.shard(target)),
                         name,
                         new KvFilter(operation.type, Bytes.utf8(prefix)));

@@ -4,10 +4,13 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvCommand.Write;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.kv.client.KvWriteException;
+import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.RejectReason;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,33 +18,37 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Keeps keys of a key-value shard the same in another one, which has keys of its own besides: what is put under them there is written over with
  * the next change here.
  *
  * <p>Entries are applied in their order, whole and once: in one transaction with the position behind them, which holds only if the position is
- * what it was; so also with two mirrors of one name. There are two exceptions, behind which the keys are the same again once the mirror has
- * caught up:
+ * what it was; so also with two mirrors of one name. There are three exceptions, behind which the keys are the same again once the mirror has
+ * caught up, if its filter lets both puts and removals pass:
  *
  * <ul>
  *   <li>The log does not say whether conditions held. If <em>all</em> keys that an entry with conditions writes are absent or written over by
- *       the time it is read, nothing else does. Then a key that it puts gets its present value, if it has one, and a key that it removes is
+ *       the time it is read, nothing else does. Then a key that it puts gets its present value, unless a mirror wrote that, and a key that it removes is
  *       removed if it is absent. These keys are ahead of the others, are not of one moment, and may go back with the entries in between.
  *   <li>An entry that writes more than 200 KiB comes in parts, which are written again behind a crash between them.
+ *   <li>A put that is too large for the other shard stops the mirror until its key is written over or removed, and is then left out.
  * </ul>
  *
  * <p>Two shards may mirror each other: an entry that a mirror wrote is known by the position in it, and goes no further, also not to a third shard.
- * Let each side write keys of its own. A key that is written on both sides may end up different; by the first exception a write counts for that
- * even if its conditions failed.
+ * Let each side write keys of its own. A key that is written on both sides may end up different; by the first exception a removal counts for that
+ * even if its conditions failed, where the key is absent on its side.
  */
 public final class KvMirror implements Subscriber {
     /** Keys of positions begin with it; nobody else's should. */
     public static final String POSITIONS = ".quorate/subscriptions/";
-
-    private static final Bytes POSITION_PREFIX = Bytes.utf8(POSITIONS);
 
     /** Of one transaction, so that it fits with the smallest limits. */
     private static final int MOST_BYTES = 200 << 10;
@@ -51,7 +58,7 @@ public final class KvMirror implements Subscriber {
     /** Entries of other mirrors after which the position is stored all the same, so that the log can go. */
     private static final int MOST_PASSED = 5_000;
 
-    private final KvClient from;
+    private final KvSource from;
     private final UUID source;
     private final KvClient to;
     private final KvFilter filter;
@@ -61,14 +68,13 @@ public final class KvMirror implements Subscriber {
 
     /**
      * @param from the shard whose keys are wanted
-     * @param source id of that shard's group: a shard that was made anew under its name is another one
      * @param name of the mirror, the same after a restart
      * @param filter the writes that are wanted, also within a transaction
      * @throws IllegalStateException if a mirror of that name followed another shard
      */
-    public KvMirror(KvClient from, UUID source, KvClient to, String name, KvFilter filter) {
+    public KvMirror(KvSource from, KvClient to, String name, KvFilter filter) {
         this.from = from;
-        this.source = source;
+        this.source = from.shard().groupId();
         this.to = to;
         this.filter = filter;
         this.positionKey = Bytes.utf8(POSITIONS + name);
@@ -106,7 +112,7 @@ public final class KvMirror implements Subscriber {
         for (LogEntry entry : entries) {
             KvChange change = KvChange.of(entry);
             List<Write> writes = change.command().writes();
-            boolean isMirrors = writes.stream().anyMatch(write -> KvFilter.begins(write.key(), POSITION_PREFIX));
+            boolean isMirrors = change.isMirrors();
             passed += isMirrors ? 1 : MOST_PASSED;
             if (!isMirrors && change.lsn() > had && writes.stream().anyMatch(filter::wants)) {
                 changes.add(change);
@@ -125,26 +131,65 @@ public final class KvMirror implements Subscriber {
     }
 
     private void write(List<KvChange> changes, Lsn upTo) {
-        KvClient current = from.withConsistency(new ReadConsistency.Session(upTo));
+        KvClient current = from.keys().withConsistency(new ReadConsistency.Session(upTo));
         Map<Bytes, CompletableFuture<Optional<KvEntry>>> now = new HashMap<>();
         changes.forEach(change -> change.witnesses().forEach(key -> now.computeIfAbsent(key, current::getAsync)));
+        Set<Long> own =
+                from.writtenByUsers(versionsWanted(changes, key -> now.get(key).join()));
         Map<Bytes, Write> next = new LinkedHashMap<>();
         long bytes = 0;
+        long last = 0;
         for (KvChange change : changes) {
-            List<Write> writes = change.writes(key -> now.get(key).join()).stream()
-                    .filter(filter::wants)
-                    .toList();
+            List<Write> writes =
+                    change.writes(key -> now.get(key).join(), entry -> own.contains(entry.version())).stream()
+                            .filter(filter::wants)
+                            .toList();
             for (List<Write> part : parts(writes)) {
                 if (bytes > 0 && bytes + bytesOf(part) > MOST_BYTES) {
-                    commit(next.values(), at(new Lsn(change.lsn() - 1)));
+                    commitWhatFits(next.values(), last, at(new Lsn(change.lsn() - 1)));
                     next.clear();
                     bytes = 0;
                 }
                 part.forEach(write -> next.put(write.key(), write));
                 bytes += bytesOf(part);
+                last = change.lsn();
             }
         }
-        commit(next.values(), at(upTo));
+        commitWhatFits(next.values(), last, at(upTo));
+    }
+
+    private static SortedSet<Long> versionsWanted(List<KvChange> changes, Function<Bytes, Optional<KvEntry>> now) {
+        return changes.stream()
+                .filter(change -> change.oldest(now) > change.lsn())
+                .flatMap(change -> change.witnesses().stream())
+                .flatMap(key -> now.apply(key).stream())
+                .map(KvEntry::version)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** @param lsn of the last write; one that may be too large comes alone */
+    private void commitWhatFits(Collection<Write> writes, long lsn, Bytes reached) {
+        try {
+            commit(writes, reached);
+        } catch (KvWriteException e) {
+            boolean tooLarge = e.outcome() instanceof Rejected rejected && rejected.reason() == RejectReason.TOO_LARGE;
+            if (!tooLarge || writes.size() != 1) {
+                throw e;
+            }
+            Bytes key = writes.iterator().next().key();
+            if (from.keys()
+                    .withConsistency(ReadConsistency.LINEARIZABLE)
+                    .get(key)
+                    .filter(entry -> entry.version() == lsn)
+                    .isPresent()) {
+                throw new IllegalStateException(
+                        "key " + key.utf8()
+                                + " is too large for the other shard: remove it or put a smaller value, and start again; "
+                                + e.getMessage(),
+                        e);
+            }
+            commit(List.of(), reached);
+        }
     }
 
     /** What stays together of the writes of one entry. */

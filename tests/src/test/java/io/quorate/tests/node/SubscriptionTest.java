@@ -10,9 +10,11 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.subscribe.KvFilter;
 import io.quorate.statemachine.subscribe.KvMirror;
+import io.quorate.statemachine.subscribe.KvSource;
 import io.quorate.statemachine.subscribe.Subscriber;
 import io.quorate.statemachine.subscribe.Subscription;
 import io.quorate.tests.cluster.Ledger;
@@ -28,7 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,14 +79,11 @@ class SubscriptionTest {
         }
 
         KvMirror mirrorTo(Side other) {
-            UUID group = nodes.node("n1")
-                    .host()
-                    .orElseThrow()
-                    .find(SHARD)
-                    .orElseThrow()
-                    .descriptor()
-                    .groupId();
-            return new KvMirror(kv, group, other.kv, SLOT, new KvFilter(KvCommand.Write.class, Bytes.EMPTY));
+            return new KvMirror(
+                    new KvSource(admin, admin.find(SHARD), kv),
+                    other.kv,
+                    SLOT,
+                    new KvFilter(KvCommand.Write.class, Bytes.EMPTY));
         }
 
         void deliver(Subscriber to, Lsn upTo) {
@@ -93,9 +92,7 @@ class SubscriptionTest {
 
         void deliver(Predicate<LogEntry> filter, Subscriber to, Lsn upTo) {
             Subscription subscription = new Subscription(admin, SHARD, SLOT, filter, to);
-            while (subscription.delivered().compareTo(upTo) < 0) {
-                subscription.deliver();
-            }
+            deliverUntil(subscription, () -> subscription.delivered().compareTo(upTo) >= 0);
         }
 
         @Override
@@ -104,6 +101,13 @@ class SubscriptionTest {
             admin.close();
             nodes.close();
         }
+    }
+
+    private static void deliverUntil(Subscription subscription, BooleanSupplier done) {
+        await().atMost(Nodes.PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> {
+            subscription.deliver();
+            return done.getAsBoolean();
+        });
     }
 
     /** Ends between taking entries and their confirmation. */
@@ -135,6 +139,7 @@ class SubscriptionTest {
 
             assertThat(b.get("k1").version()).isEqualTo(once.version());
             assertThat(List.of(b.get("k2").value(), b.get("k3").value())).containsOnly(Bytes.utf8(large));
+            assertWhatIsTooLargeStopsAMirrorOnlyWhileItIsThere(a, b);
         }
     }
 
@@ -151,6 +156,7 @@ class SubscriptionTest {
                     .isEqualTo("12");
             assertThat(a.get("of a").version()).isEqualTo(own.value());
             assertHotKeysArriveAndTransactionsAreWhole(a, b);
+            assertAFailedPutSendsNoOlderValueBack(a, b);
         }
     }
 
@@ -184,6 +190,30 @@ class SubscriptionTest {
         assertThat(b.get("right").version()).as("together, and once").isEqualTo(left);
     }
 
+    private static void assertAFailedPutSendsNoOlderValueBack(Side a, Side b) {
+        Lsn failed = a.kv.transact(
+                        putting("failed", "k").ifPresent(Bytes.utf8("never")).build())
+                .lsn();
+        b.deliver(b.mirrorTo(a), b.put("k", "v1"));
+        b.put("k", "v2");
+
+        a.deliver(a.mirrorTo(b), failed);
+
+        assertThat(b.get("k").value().utf8()).isEqualTo("v2");
+    }
+
+    private static void assertWhatIsTooLargeStopsAMirrorOnlyWhileItIsThere(Side a, Side b) {
+        String huge = "x".repeat(BatchLimits.DEFAULT.maxRecordBytes() - 100); // leaves no room for the position
+        a.put("removed", huge);
+        a.kv.delete(Bytes.utf8("removed"));
+        Lsn put = a.put("huge", huge);
+        assertThatThrownBy(() -> a.deliver(a.mirrorTo(b), put)).hasMessageContaining("key huge is too large");
+
+        a.deliver(a.mirrorTo(b), a.put("huge", "small"));
+
+        assertThat(b.get("huge").value().utf8()).isEqualTo("small");
+    }
+
     private static void assertAConfirmationCallsForNoOtherThoughEveryPositionIsStored(Side a) {
         Subscription subscription = new Subscription(a.admin, SHARD, SLOT, entry -> true, new Subscriber() {
             private Lsn stored = Lsn.ZERO;
@@ -199,9 +229,7 @@ class SubscriptionTest {
             }
         });
         long put = a.put("k", "v").value();
-        while (a.confirmed() < put) {
-            subscription.deliver();
-        }
+        deliverUntil(subscription, () -> a.confirmed() >= put);
         long confirmed = a.confirmed();
 
         assertThat(subscription.deliver()).as("the confirmation").isTrue();
