@@ -36,7 +36,7 @@ public final class NodeHttpServer implements AutoCloseable {
 
     private static final int WAITING = 64;
     private static final int REQUEST_SECONDS = 10;
-    private static final int RESPONSE_SECONDS = 5;
+    static final int RESPONSE_SECONDS = 5;
     private static final String JSON = "application/json; charset=utf-8";
     private static final String TEXT = "text/plain; charset=utf-8";
 

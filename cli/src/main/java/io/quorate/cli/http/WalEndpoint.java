@@ -32,7 +32,9 @@ public final class WalEndpoint {
     /** Of senders that have shown the key, one for each shard at most. The pages have the other threads. */
     private static final int MOST_AT_ONCE = NodeHttpServer.THREADS - 8;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    /** The server's time for an answer runs from the end of the request; then it hangs up without a word. */
+    private static final Duration PATIENCE =
+            Duration.ofSeconds(NodeHttpServer.RESPONSE_SECONDS).minusMillis(500);
 
     /** Takes nothing. */
     public static final WalEndpoint CLOSED = new WalEndpoint(Optional.empty(), Optional::empty);

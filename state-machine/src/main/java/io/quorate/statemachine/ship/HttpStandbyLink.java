@@ -17,27 +17,34 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import javax.net.ssl.SSLParameters;
 
 /** {@link StandbyLink} by requests to the port on which a node serves its pages: one after the other, since HTTP keeps no order. */
 final class HttpStandbyLink implements StandbyLink {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration ANSWER = Duration.ofSeconds(15);
+    private static final int QUOTED_BYTES = 300;
 
     private final URI uri;
     private final HttpShipping how;
     private final HttpClient client;
     private CompletableFuture<ShipAnswer> last = CompletableFuture.completedFuture(null);
 
-    /** @param address {@code http://host:port} or with {@code https} */
-    HttpStandbyLink(String address, HttpShipping how) {
+    private HttpStandbyLink(String address, HttpShipping how, HttpClient client) {
         this.uri = URI.create(address + HttpShipping.PATH);
         this.how = how;
+        this.client = client;
+    }
+
+    /** Makes links to {@code http://host:port} or with {@code https}. They share one client, which has threads and cannot be closed. */
+    static Function<String, StandbyLink> connector(HttpShipping how) {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT);
         how.tls().ifPresent(builder::sslContext);
         builder.sslParameters(new SSLParameters(null, new String[] {TlsFiles.PROTOCOL}));
-        this.client = builder.build();
+        HttpClient client = builder.build();
+        return address -> new HttpStandbyLink(address, how, client);
     }
 
     @Override
@@ -55,13 +62,12 @@ final class HttpStandbyLink implements StandbyLink {
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body));
         Map<String, String> seal = how.seal().seal(body);
         seal.forEach(post::header);
-        return client.sendAsync(post.build(), HttpResponse.BodyHandlers.ofByteArray())
-                .handle((response, failure) -> {
-                    if (failure != null) {
-                        throw new StandbyLostException(uri + ": " + rootOf(failure) + advice(failure), failure);
-                    }
-                    return read(response, seal.get(ShipSeal.NONCE));
-                });
+        return client.sendAsync(post.build(), head -> new BoundedBody()).handle((response, failure) -> {
+            if (failure != null) {
+                throw new StandbyLostException(uri + ": " + rootOf(failure) + advice(failure), failure);
+            }
+            return read(response, seal.get(ShipSeal.NONCE));
+        });
     }
 
     /** A node that does not accept a certificate hangs up without a word. */
@@ -92,7 +98,12 @@ final class HttpStandbyLink implements StandbyLink {
                 .isPresent();
         if (!answered) {
             throw new StandbyLostException(uri + " answers with status " + response.statusCode() + ": "
-                    + new String(response.body(), StandardCharsets.UTF_8).strip());
+                    + new String(
+                                    response.body(),
+                                    0,
+                                    Math.min(response.body().length, QUOTED_BYTES),
+                                    StandardCharsets.UTF_8)
+                            .strip());
         }
         String signature = response.headers().firstValue(ShipSeal.SIGNATURE).orElse("");
         if (!how.seal().isAnswer(nonce, response.body(), signature)) {

@@ -42,14 +42,13 @@ public final class StandbyShippers implements AutoCloseable {
      */
     public StandbyShippers(Optional<TlsFiles> tls, ShippingConfig config, RandomGenerator random) {
         this.config = config;
-        this.connect = address -> ShipTarget.isHttp(address)
-                ? new HttpStandbyLink(
-                        address,
-                        config.http()
-                                .orElseThrow(
-                                        () -> new StandbyLostException(
-                                                "to reach a standby over HTTP, the node's configuration needs a 'shippingKey'")))
-                : new GrpcStandbyLink(address, tls);
+        Function<String, StandbyLink> http = config.http()
+                .map(HttpStandbyLink::connector)
+                .orElse(address -> {
+                    throw new StandbyLostException(
+                            "to reach a standby over HTTP, the node's configuration needs a 'shippingKey'");
+                });
+        this.connect = address -> ShipTarget.isHttp(address) ? http.apply(address) : new GrpcStandbyLink(address, tls);
         this.random = random;
     }
 

@@ -28,26 +28,40 @@ class HttpStandbyLinkTest {
     private final ShipSeal seal = new ShipSeal(new byte[32], InstantSource.system());
 
     private ShipAnswer ask(UnaryOperator<String> signatureByNonce) throws IOException {
+        return ask(signatureByNonce, HttpShipping.BYTES, BODY);
+    }
+
+    private ShipAnswer ask(UnaryOperator<String> signatureByNonce, String type, byte[] body) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
                 Optional.ofNullable(signatureByNonce.apply(
                                 exchange.getRequestHeaders().getFirst(ShipSeal.NONCE)))
                         .ifPresent(signature -> exchange.getResponseHeaders().set(ShipSeal.SIGNATURE, signature));
-                exchange.getResponseHeaders().set("Content-Type", HttpShipping.BYTES);
-                exchange.sendResponseHeaders(200, BODY.length);
-                exchange.getResponseBody().write(BODY);
+                exchange.getResponseHeaders().set("Content-Type", type);
+                exchange.sendResponseHeaders(200, body.length);
+                exchange.getResponseBody().write(body);
             }
         });
         server.start();
-        try (StandbyLink link = new HttpStandbyLink(
-                "http://127.0.0.1:" + server.getAddress().getPort(), new HttpShipping(seal, Optional.empty()))) {
+        try (StandbyLink link = HttpStandbyLink.connector(new HttpShipping(seal, Optional.empty()))
+                .apply("http://127.0.0.1:" + server.getAddress().getPort())) {
             return link.send(new ShipRequest(
                             new ShardId("s1"), 0, Lsn.ZERO, LogRecord.sessionless(EntryKind.SHIPPED, Bytes.EMPTY)))
                     .join();
         } finally {
             server.stop(0);
         }
+    }
+
+    @Test
+    void aLongAnswerIsQuotedInPartAndALongerOneIsNotRead() {
+        assertThatThrownBy(() -> ask(nonce -> null, "text/html", new byte[BoundedBody.MOST_BYTES]))
+                .message()
+                .hasSizeLessThan(1000)
+                .contains("status 200");
+        assertThatThrownBy(() -> ask(nonce -> null, HttpShipping.BYTES, new byte[BoundedBody.MOST_BYTES + 1]))
+                .hasMessageContaining("more than 65536 bytes");
     }
 
     @Test
