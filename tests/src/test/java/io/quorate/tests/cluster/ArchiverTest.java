@@ -49,6 +49,8 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is archived, whatever becomes of the leader and of the archive. */
 class ArchiverTest {
@@ -205,15 +207,18 @@ class ArchiverTest {
         }
     }
 
-    @Test
-    void anEmptyMountPointIsNotTakenForANewArchiveAlsoNotByTheNextSender() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEmptyMountPointIsNotTakenForANewArchiveAlsoNotByTheNextSender(boolean begunByAnother) throws IOException {
         Path place = mount();
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             HostedShard leader = cluster.leader(shard);
             archiveTo(place, leader);
-            archiveUnconfirmed(place, leader);
+            if (begunByAnother) {
+                archiveUnconfirmed(place, leader);
+            }
             Lsn created = leader.status().applied();
             Lsn last;
             try (Shipping shipping = new Shipping(cluster)) {

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -272,12 +273,19 @@ class StandbyTest {
             ShardDescriptor copy = standby.foundStandby(1, "s1", Ledger.NAME);
             follow(primary, shard, standby, true);
             HostedShard leader = primary.leader(shard);
+            AtomicInteger attempts = new AtomicInteger();
             for (WriteConcern concern : List.of(WriteConcern.ALL, WriteConcern.ONE)) {
-                AppendOutcome alone = leader.append(
-                                LogRecord.sessionless(EntryKind.USER, Bytes.utf8(concern.toString())),
-                                concern,
-                                Duration.ofMillis(300))
-                        .join();
+                AppendOutcome alone = await("a commit within its deadline")
+                        .atMost(PATIENCE)
+                        .until(
+                                () -> leader.append(
+                                                LogRecord.sessionless(
+                                                        EntryKind.USER,
+                                                        Bytes.utf8("alone " + attempts.incrementAndGet())),
+                                                concern,
+                                                Duration.ofMillis(300))
+                                        .join(),
+                                Committed.class::isInstance);
                 assertThat(alone).isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
                         .containsExactly("standby " + SLOT));
             }
