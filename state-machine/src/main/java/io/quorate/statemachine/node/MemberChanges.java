@@ -208,7 +208,17 @@ final class MemberChanges {
     }
 
     private void giveVote(ShardDescriptor shard, Peer peer) {
-        admission.put(shard, peer.withRole(Role.VOTER));
+        try {
+            admission.put(shard, peer.withRole(Role.VOTER));
+        } catch (AdminException e) {
+            throw new AdminException(
+                    e.error(),
+                    e.getMessage() + "; node " + peer.id().node()
+                            + " may be no observer any more: go on with 'quorate peers add " + shard.shard() + " "
+                            + peer.address() + "'",
+                    e);
+        }
+        skips.tell(shard, peer, calls.deadline()); // for a moment it was no member
         awaitRole(shard.shard(), peer, Role.VOTER, calls.deadline());
     }
 
@@ -217,12 +227,14 @@ final class MemberChanges {
         return members.contains(peer.withRole(role)) || members.contains(peer.withRole(Role.VOTER));
     }
 
-    /** Makes an observer of a shard a voter, once it has caught up. */
+    /** Makes an observer of a shard a voter, once it has caught up. Where it breaks off, {@link #add} goes on. */
     void promote(ShardId shard, NodeId node) {
         JsonNode leader = leader(shard);
         Peer peer = member(leader, node)
-                .orElseThrow(
-                        () -> new AdminException("UNKNOWN_PEER", "node " + node + " is no member of shard " + shard));
+                .orElseThrow(() -> new AdminException(
+                        "UNKNOWN_PEER",
+                        "node " + node + " is no member of shard " + shard
+                                + "; 'quorate peers add' makes it one, and goes on with a promotion that broke off"));
         catchUp(descriptorOf(leader), peer);
         giveVote(descriptorOf(leader), peer);
         noteMembers(shard, calls.deadline());

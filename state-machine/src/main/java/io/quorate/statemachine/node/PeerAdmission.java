@@ -152,10 +152,7 @@ final class PeerAdmission {
         }
     }
 
-    /**
-     * Waits for a member without a vote. It has to come before it is given one: whom a leader knows as a member already counts at once, so
-     * that a shard with few voters would stand still until it has caught up.
-     */
+    /** Waits for a member to have applied the log: its leader looks only at what it has received. */
     void awaitCaughtUp(ShardId shard, Peer peer) {
         Approach approach = new Approach(shard, peer);
         Attempts.eventually(approach::until, peer.id().node() + " to catch up", () -> {

@@ -118,9 +118,18 @@ public final class PromptAppenders implements RpcType {
         /** Ratis calls it at each reply and each commit, too, most often for nothing: a switch of threads each time. */
         @Override
         public void notifyLogAppender() {
+            matchWhatANewcomerHasCommitted();
             progress(); // notes when a reply came
             if (shouldSendAppendEntries() && !holdsEntries() && !lacksUnreadable()) {
                 super.notifyLogAppender();
+            }
+        }
+
+        /** Ratis learns of a match by new entries only: in an idle shard it would never let in who has them all already. */
+        private void matchWhatANewcomerHasCommitted() {
+            FollowerInfo follower = getFollower();
+            if (getLeaderState().isFollowerBootstrapping(follower)) {
+                follower.updateMatchIndex(Math.min(follower.getCommitIndex(), follower.getNextIndex() - 1));
             }
         }
 

@@ -66,21 +66,33 @@ final class RatisMembership implements Membership, Candidacy.Elections {
 
     @Override
     public CompletableFuture<Void> put(Peer peer, Duration timeout) {
-        Optional<MembershipException> unsettled = unsettled();
-        if (unsettled.isPresent()) {
-            return CompletableFuture.failedFuture(unsettled.get());
-        }
+        return onSettled(now -> put(now, peer, timeout));
+    }
+
+    /** The configuration is read before anything is decided by it, so that a change in between fails the comparison. */
+    private CompletableFuture<Void> onSettled(Function<RaftConfiguration, CompletableFuture<Void>> change) {
+        Optional<RaftConfiguration> now = view.open().map(RaftServer.Division::getRaftConf);
+        Optional<MembershipException> unsettled = now.isEmpty() ? Optional.of(notLeader()) : unsettled();
+        return unsettled.isPresent() ? CompletableFuture.failedFuture(unsettled.get()) : change.apply(now.get());
+    }
+
+    private CompletableFuture<Void> put(RaftConfiguration now, Peer peer, Duration timeout) {
         if (!peer.role().holdsData()) {
             return refuse(
                     "a " + peer.role() + " cannot be a member: Ratis has no such role, and would make it a full voter");
         }
         if (view.peers().contains(peer)) {
-            senders.markMembersCaughtUp(); // the change may have outlasted who asked for it
             return CompletableFuture.completedFuture(null);
         }
         List<Peer> wanted = new ArrayList<>(view.peers());
         if (!peer.role().votes() && wanted.contains(peer.withRole(Role.VOTER))) {
             return refuse(peer.id() + " votes; to make it an observer, remove it and add it again");
+        }
+        boolean observes = wanted.stream()
+                .anyMatch(member ->
+                        member.id().equals(peer.id()) && !member.role().votes());
+        if (observes && peer.role().votes()) {
+            return promote(now, peer, timeout);
         }
         wanted.removeIf(member -> member.id().equals(peer.id()));
         for (Peer member : wanted) {
@@ -90,33 +102,39 @@ final class RatisMembership implements Membership, Candidacy.Elections {
             }
         }
         wanted.add(peer);
-        return change(wanted, timeout);
+        return change(now, wanted, timeout);
+    }
+
+    /**
+     * Out as an observer, and in as a voter with the log that it has. In one change the joint configuration would name it in both roles, and
+     * nobody whose log ends with that can ever lead: {@code LeaderStateImpl} (3.3.0) fails at its second sender to the same peer.
+     */
+    private CompletableFuture<Void> promote(RaftConfiguration now, Peer voter, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        return remove(now, voter.id(), timeout).thenCompose(out -> {
+            senders.expectBack(RaftView.toRaftPeer(voter).getId());
+            return put(voter, Duration.ofNanos(deadline - System.nanoTime()));
+        });
     }
 
     @Override
     public CompletableFuture<Void> remove(PeerId peer, Duration timeout) {
-        Optional<MembershipException> unsettled = unsettled();
-        if (unsettled.isPresent()) {
-            return CompletableFuture.failedFuture(unsettled.get());
-        }
+        return onSettled(now -> remove(now, peer, timeout));
+    }
+
+    private CompletableFuture<Void> remove(RaftConfiguration now, PeerId peer, Duration timeout) {
         List<Peer> wanted = new ArrayList<>(view.peers());
         if (!wanted.removeIf(member -> member.id().equals(peer))) {
             return CompletableFuture.completedFuture(null);
         }
-        return change(wanted, timeout);
+        return change(now, wanted, timeout);
     }
 
-    private CompletableFuture<Void> change(List<Peer> wanted, Duration timeout) {
+    private CompletableFuture<Void> change(RaftConfiguration now, List<Peer> wanted, Duration timeout) {
         if (wanted.stream().noneMatch(peer -> peer.role().votes())) {
             return refuse("the shard would be left without a voter");
         }
         senders.markMembersCaughtUp();
-        RaftConfiguration now;
-        try {
-            now = view.division().getRaftConf();
-        } catch (GroupClosedException e) {
-            return CompletableFuture.failedFuture(MembershipFailures.ofChange(CHANGE, e));
-        }
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(List.copyOf(now.getCurrentPeers()))
@@ -126,8 +144,11 @@ final class RatisMembership implements Membership, Candidacy.Elections {
                 .build();
         SetConfigurationRequest request = new SetConfigurationRequest(
                 calls.clientId(), server.get().getId(), group, calls.nextCallId(), arguments);
-        return run(() -> server.get().setConfigurationAsync(request), timeout)
-                .thenRun(senders::markMembersCaughtUp)
+        Call change = () -> server.get()
+                .setConfigurationAsync(request)
+                .whenCompleteAsync((reply, failure) -> senders.markMembersCaughtUp(), after)
+                .copy(); // also where it outlasts the timeout
+        return run(change, timeout)
                 .exceptionallyCompose(
                         failure -> CompletableFuture.failedFuture(MembershipFailures.ofChange(CHANGE, failure)));
     }
@@ -258,7 +279,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
         return reply.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync((answer, failure) -> failure != null ? failure : answer.getException(), after)
                 .thenCompose(failure -> {
-                    if (failure instanceof LeaderSteppingDownException) {
+                    if (MembershipFailures.unwrapped(failure) instanceof LeaderSteppingDownException) {
                         refusedAsSteppingDown();
                     }
                     return failure == null

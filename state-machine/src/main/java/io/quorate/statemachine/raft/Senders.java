@@ -6,11 +6,14 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -33,6 +36,7 @@ final class Senders {
     private static final long LOOK_AGAIN_MILLIS = 10;
 
     private final List<Sender> running = new CopyOnWriteArrayList<>();
+    private final Set<RaftPeerId> expectedBack = ConcurrentHashMap.newKeySet();
     private final long delayNanos;
     private final UnreadableLog unreadable;
     private volatile long hurriedUntilNanos = System.nanoTime();
@@ -51,7 +55,19 @@ final class Senders {
         return unreadable;
     }
 
+    /** A peer leaves for a moment and keeps its log: Ratis would send it the whole state, as to every newcomer. */
+    void expectBack(RaftPeerId peer) {
+        expectedBack.add(peer);
+    }
+
+    /** Before it runs. */
     void add(Sender sender) {
+        FollowerInfo follower = sender.getFollower();
+        if (expectedBack.remove(sender.getFollowerId())
+                && sender.getLeaderState().isFollowerBootstrapping(follower)) {
+            follower.setAttemptedToInstallSnapshot();
+            follower.setNextIndex(sender.getServer().getRaftConf().getLogEntryIndex()); // it says where it has less
+        }
         running.add(sender);
     }
 

@@ -17,9 +17,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A peer that is being added has no vote and is nobody's majority until it has caught up. */
 class StagingTest {
@@ -34,70 +41,98 @@ class StagingTest {
                 .join();
     }
 
-    private static Peer letObserve(InProcessCluster cluster, ShardDescriptor shard) {
-        Peer second = cluster.define("n2");
-        cluster.start("n2");
-        cluster.open("n2", shard);
+    private static Peer letObserve(InProcessCluster cluster, ShardDescriptor shard, String node) {
+        Peer peer = cluster.define(node);
+        cluster.start(node);
+        cluster.open(node, shard);
         cluster.leader(shard)
                 .membership()
-                .put(second.withRole(Role.OBSERVER), PATIENCE)
+                .put(peer.withRole(Role.OBSERVER), PATIENCE)
                 .join();
-        return second;
+        return peer;
     }
 
     private static void awaitApplied(HostedShard replica, Committed entry) {
         await().atMost(PATIENCE).until(() -> replica.status().applied().equals(entry.lsn()));
     }
 
-    @Test
-    void anObserverOutlivesItsLeaderAndVotesOnceItCounts() {
+    @ParameterizedTest(name = "the observer has the joint configuration: {0}")
+    @ValueSource(booleans = {false, true})
+    void aLeaderThatEndsWhileItGivesAVoteIsElectedAgain(boolean hasJoint) {
         try (Partition partition = new Partition();
                 InProcessCluster cluster =
                         new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             append(cluster.leader(shard), "alone", WriteConcern.ALL, PATIENCE);
-            Peer second = letObserve(cluster, shard);
+            Peer second = letObserve(cluster, shard, "n2");
             HostedShard observer = cluster.shard("n2", shard);
-            awaitApplied(observer, append(cluster.leader(shard), "observed", WriteConcern.ALL, PATIENCE));
-            cluster.stop("n1");
-            cluster.start("n1");
             HostedShard leader = cluster.leader(shard);
-            awaitApplied(observer, append(leader, "again", WriteConcern.ALL, PATIENCE));
+            awaitApplied(observer, append(leader, "observed", WriteConcern.ALL, PATIENCE));
 
-            long joint = leader.status().committedIndex() + 1;
-            partition.withholdBehind(second.id().toString(), joint);
+            long joint = leader.status().committedIndex() + 3; // behind the two by which the observer leaves
+            partition.withholdBehind(second.id().toString(), hasJoint ? joint : joint - 1);
             leader.membership().put(second, PATIENCE);
-            await().atMost(PATIENCE).until(() -> leader.status().committedIndex() == joint);
+            await().atMost(PATIENCE)
+                    .until(() -> hasJoint
+                            ? leader.status().committedIndex() == joint
+                            : leader.status().peers().contains(second));
             cluster.stop("n1");
+            await("the observer does not campaign, which would close it")
+                    .during(Duration.ofSeconds(hasJoint ? 0 : 3))
+                    .atMost(PATIENCE)
+                    .until(() -> observer.status().health().isEmpty());
             partition.heal();
             cluster.start("n1");
 
-            assertThat(append(cluster.leader(shard), "elected by both", WriteConcern.ALL, PATIENCE)
+            await("a leader, who completes it")
+                    .atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> cluster.leader(shard)
+                            .membership()
+                            .put(second, PATIENCE)
+                            .join());
+            assertThat(append(cluster.leader(shard), "elected", WriteConcern.ALL, PATIENCE)
                             .missing())
                     .isEmpty();
         }
     }
 
     @Test
-    void whoCameAsAnObserverCommitsEntriesWhileTheNextIsBroughtUpToDate() {
+    void anObserverThatIsAwayHoldsNoAdditionUpAndIsPromotedWithTheStateThatItHas() {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             HostedShard leader = cluster.leader(shard);
             append(leader, "alone", WriteConcern.ALL, PATIENCE);
-            Peer second = letObserve(cluster, shard);
+            Peer second = letObserve(cluster, shard, "n2");
+            cluster.stop("n2");
+            letObserve(cluster, shard, "n3");
+            letObserve(cluster, shard, "n4"); // by now it lacks the configuration
+
+            AtomicInteger installs = new AtomicInteger();
+            cluster.intercept("n2", counting("installSnapshot", installs));
+            cluster.start("n2");
+            awaitApplied(cluster.shard("n2", shard), append(leader, "back", WriteConcern.ALL, PATIENCE));
+            leader.checkpoint(PATIENCE).join();
             leader.membership().put(second, PATIENCE).join();
+
+            assertThat(installs).hasValue(0);
             assertThatThrownBy(leader.membership().put(second.withRole(Role.OBSERVER), PATIENCE)::join)
                     .hasMessageContaining("remove it and add it again");
-
-            CompletableFuture<Void> neverStarted = leader.membership().put(cluster.define("n3"), PATIENCE);
-            for (int i = 0; i < 20; i++) {
-                assertThat(append(leader, "both " + i, WriteConcern.MAJORITY, PATIENCE)
-                                .missing())
-                        .isEmpty();
-            }
-            assertThat(neverStarted).isNotDone();
         }
+    }
+
+    private static ServerInterceptor counting(String method, AtomicInteger calls) {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                if (method.equals(call.getMethodDescriptor().getBareMethodName())) {
+                    calls.incrementAndGet();
+                }
+                return next.startCall(call, headers);
+            }
+        };
     }
 
     @Test

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
  * MembershipException}, which says what is wrong and what to do.
  */
 public interface Membership {
-    /** Adds the peer in its role, or gives an observer a vote; to take one away is refused. Completes when the new configuration is committed. */
+    /**
+     * Adds the peer in its role, or gives an observer a vote; to take one away is refused. Completes when the new configuration is committed.
+     * Where it fails, an observer may be no member until the call is repeated.
+     */
     CompletableFuture<Void> put(Peer peer, Duration timeout);
 
     /** Removes a member; refused if it is the last voter. Completes when the new configuration is committed. */
