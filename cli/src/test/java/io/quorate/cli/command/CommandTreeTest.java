@@ -57,7 +57,7 @@ class CommandTreeTest {
         List<List<String>> examples = examples(line);
         assertThat(examples).as(name(line)).isNotEmpty();
         for (List<String> example : examples) {
-            Main.commandLine().parseArgs(example.toArray(String[]::new));
+            rootOf(line).parseArgs(example.toArray(String[]::new));
         }
     }
 
@@ -67,7 +67,7 @@ class CommandTreeTest {
         List<String> args = new ArrayList<>(List.of(name(line).split(" ")));
         args.remove(0);
         args.add("--help");
-        CommandRun run = CommandRun.of(args.toArray(String[]::new));
+        CommandRun run = CommandRun.in(rootOf(line), args.toArray(String[]::new));
         assertThat(run.status()).isZero();
         assertThat(run.out()).contains("Usage: " + name(line)).contains("Examples:");
         assertThat(run.err()).isEmpty();
@@ -127,6 +127,10 @@ class CommandTreeTest {
         assertThat(words("  cat f | quorate log append --input - # all of it"))
                 .containsExactly("log", "append", "--input", "-");
         assertThat(words("  quorate kv put 'a key' \"v w\" > out")).containsExactly("kv", "put", "a key", "v w");
+    }
+
+    private static CommandLine rootOf(CommandLine line) {
+        return line.getCommandSpec().root().commandLine();
     }
 
     private static String name(CommandLine line) {
