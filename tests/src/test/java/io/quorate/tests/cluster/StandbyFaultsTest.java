@@ -5,19 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
-import io.quorate.wal.log.LogRecord;
-import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
-import io.quorate.wal.log.SliceLimits;
-import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.LogHistory;
@@ -30,124 +24,18 @@ import io.quorate.wal.slot.SlotCommand.Operation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What a primary and its standby make of batches, senders and standbys that are not as they should be. One node each. */
-class StandbyFaultsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+class StandbyFaultsTest extends StandbyPair {
     /** For an append whose standby is not going to answer. */
     private static final Duration IN_VAIN = Duration.ofSeconds(5);
-
-    private static final String SLOT = "dr";
-
-    @TempDir
-    Path directory;
-
-    private final List<Shipping> shipping = new ArrayList<>();
-    private final ShipWire wire = new ShipWire();
-    private InProcessCluster first;
-    private InProcessCluster second;
-    private HostedShard primary;
-    private HostedShard standby;
-
-    @BeforeEach
-    void start() {
-        first = new InProcessCluster(directory.resolve("a"), List.of(Ledger::new), UnaryOperator.identity());
-        second = new InProcessCluster(directory.resolve("b"), List.of(Ledger::new), UnaryOperator.identity());
-        second.intercept("n1", wire);
-        primary = first.leader(first.found(1, "s1", Ledger.NAME));
-        standby = second.leader(second.foundStandby(1, "s1", Ledger.NAME));
-        primary.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE)
-                .join();
-    }
-
-    @AfterEach
-    void stop() {
-        shipping.forEach(Shipping::close);
-        first.close();
-        second.close();
-    }
-
-    private void change(SlotCommand command) {
-        assertThat(((Committed) primary.changeSlot(command, PATIENCE).join())
-                        .result()
-                        .refused())
-                .isFalse();
-    }
-
-    /** Writes wait for it. */
-    private void attach(InProcessCluster to, long maxBytes) {
-        change(new SlotCommand(
-                Operation.CREATE, SLOT, Lsn.ZERO, maxBytes, to.peer("n1").address(), true));
-    }
-
-    private static LogRecord record(String text) {
-        return LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
-    }
-
-    private Committed append(String text, Duration timeout) {
-        return (Committed)
-                primary.append(record(text), WriteConcern.MAJORITY, timeout).join();
-    }
-
-    private List<LogEntry> log() {
-        return primary.shipping()
-                .tail(new Lsn(1), new SliceLimits(100, 1 << 20), PATIENCE)
-                .join()
-                .entries();
-    }
-
-    private Bytes batch(List<LogEntry> entries) {
-        return primary.shipping().shipped(0, entries).encode(Compression.NONE);
-    }
-
-    private ShipAnswer send(Bytes batch, long token, boolean farewell) {
-        LogRecord record = LogRecord.sessionless(EntryKind.SHIPPED, batch);
-        return standby.shipping()
-                .follow(new ShipRequest(standby.descriptor().shard(), token, Lsn.ZERO, record, farewell), PATIENCE)
-                .join();
-    }
-
-    private Optional<RejectReason> send(Bytes batch) {
-        return send(batch, 0, false).refusal();
-    }
-
-    private Bytes request(Bytes batch) {
-        return new ShipRequest(
-                        standby.descriptor().shard(), 0, Lsn.ZERO, LogRecord.sessionless(EntryKind.SHIPPED, batch))
-                .encode();
-    }
-
-    private ShipWire.Reply stream(Bytes... messages) {
-        return ShipWire.send(second.peer("n1").address(), messages);
-    }
-
-    private void awaitProblem(String text) {
-        await(text).atMost(PATIENCE).until(() -> primary.shipping()
-                .progress(SLOT)
-                .flatMap(ShipProgress::problem)
-                .orElse("")
-                .contains(text));
-    }
-
-    private double metric(String name, String slot) {
-        return ((Number) primary.metrics()
-                        .getGauges()
-                        .get("quorate.standby." + name + ";shard=s1;slot=" + slot)
-                        .getValue())
-                .doubleValue();
-    }
 
     @Test
     void batchesThatAreRepeatedOutOfOrderCutOrFlippedChangeNothing() {
