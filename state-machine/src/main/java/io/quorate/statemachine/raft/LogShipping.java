@@ -46,6 +46,7 @@ final class LogShipping implements ShardShipping {
     private final LogTailer tailer;
     private final ShardSlots slots;
     private final PrimaryWatch primary;
+    private final EpochFence fence;
     /** Of this leader, by slot. */
     private final Map<String, Supplier<ShipProgress>> standbys = new ConcurrentHashMap<>();
 
@@ -56,6 +57,7 @@ final class LogShipping implements ShardShipping {
         this.tailer = tailer;
         this.slots = slots;
         this.primary = primary;
+        this.fence = new EpochFence(primary);
         shard.metrics().gauge("standby.staleness.seconds", () -> primary.staleness()
                 .map(ShardMetrics::seconds)
                 .orElse(Double.NaN));
@@ -104,9 +106,10 @@ final class LogShipping implements ShardShipping {
 
     @Override
     public CompletableFuture<ShipAnswer> follow(ShipRequest request, Duration timeout) {
-        Optional<Rejected> refusal = appends.refusal().or(() -> objectionTo(request.record()));
-        if (refusal.filter(why -> why.reason() == RejectReason.OTHER_HISTORY).isEmpty()) { // else it is not the primary
-            if (request.farewell()) {
+        Optional<Rejected> refusal = appends.refusal().or(() -> objectionTo(request));
+        Optional<RejectReason> reason = refusal.map(Rejected::reason);
+        if (!reason.equals(Optional.of(RejectReason.OTHER_HISTORY))) { // else it is not the primary
+            if (request.farewell() && !reason.equals(Optional.of(RejectReason.STALE_EPOCH))) {
                 primary.farewell(request.token());
             } else {
                 primary.called();
@@ -134,7 +137,8 @@ final class LogShipping implements ShardShipping {
     }
 
     /** What is not refused here is logged, and all replicas stop at what they cannot read. */
-    private Optional<Rejected> objectionTo(LogRecord record) {
+    private Optional<Rejected> objectionTo(ShipRequest request) {
+        LogRecord record = request.record();
         if (!standing().standby()) {
             return Optional.of(new Rejected(
                     RejectReason.OTHER_HISTORY,
@@ -146,11 +150,15 @@ final class LogShipping implements ShardShipping {
         }
         try {
             if (record.kind() == EntryKind.SHIPPED) {
-                return objectionTo(ShippedEntries.decode(record.payload()));
+                ShippedEntries shipped = ShippedEntries.decode(record.payload());
+                return objectionTo(shipped)
+                        .or(() -> objectionOfEpoch(
+                                request, shipped.history(), shipped.entries().isEmpty()));
             }
             if (record.kind() == EntryKind.STATE) {
-                StateCopy.keyspaceOf(ShippedState.decode(record.payload()));
-                return Optional.empty();
+                ShippedState part = ShippedState.decode(record.payload());
+                StateCopy.keyspaceOf(part);
+                return objectionOfEpoch(request, part.copy().history(), false);
             }
         } catch (CorruptFormatException e) {
             return Optional.of(new Rejected(RejectReason.INVALID, e.getMessage()));
@@ -166,10 +174,21 @@ final class LogShipping implements ShardShipping {
         if (!shard.view().mayAppend()) {
             return Optional.of(new Rejected(RejectReason.UNAVAILABLE, "this replica only begins to lead"));
         }
+        return objectionTo(shipped.history());
+    }
+
+    private Optional<Rejected> objectionTo(LogHistory sender) {
         return standing()
                 .history()
-                .objectionTo(shipped.history(), new Lsn(state.appliedLsn().value()))
+                .objectionTo(sender, new Lsn(state.appliedLsn().value()))
                 .map(why -> new Rejected(RejectReason.OTHER_HISTORY, why));
+    }
+
+    /** The epochs of another log say nothing: its sender is told that it is another one, where its request is applied. */
+    private Optional<Rejected> objectionOfEpoch(ShipRequest request, LogHistory sender, boolean asksOnly) {
+        return objectionTo(sender).isPresent()
+                ? Optional.empty()
+                : fence.objectionTo(request, sender, asksOnly, standing());
     }
 
     private ShipAnswer answer(AppendOutcome outcome) {

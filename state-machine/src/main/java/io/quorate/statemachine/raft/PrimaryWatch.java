@@ -73,6 +73,11 @@ final class PrimaryWatch {
         return token != 0 && (token & ~MILLIS) == salt && (token & MILLIS) <= nowMillis();
     }
 
+    /** Whether a token is of this process, and of a later time than another one that is. */
+    boolean isLater(long token, long than) {
+        return isOwn(token) && token > than;
+    }
+
     private boolean isSinceDismissal(long token) {
         return isOwn(token) && (token & MILLIS) > dismissedMillis;
     }

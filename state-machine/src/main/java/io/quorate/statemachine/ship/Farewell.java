@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 final class Farewell implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(Farewell.class);
     private static final int ATTEMPTS = 20;
-    /** Of whoever is not the standby's leader. */
-    private static final Set<RejectReason> ELSEWHERE =
-            EnumSet.of(RejectReason.NOT_LEADER, RejectReason.UNKNOWN_SHARD, RejectReason.UNAVAILABLE);
+    /** Of whoever is not the standby's leader, or does not listen to this epoch. */
+    private static final Set<RejectReason> UNHEARD = EnumSet.of(
+            RejectReason.NOT_LEADER, RejectReason.UNKNOWN_SHARD, RejectReason.UNAVAILABLE, RejectReason.STALE_EPOCH);
 
     private final String name;
     private final ShipTarget target;
@@ -57,7 +57,7 @@ final class Farewell implements Runnable {
             leader = Optional.empty();
             try (StandbyLink link = connect.apply(address)) {
                 ShipAnswer answer = say(new ShipWindow(link, (taken, after) -> {}));
-                if (answer.refusal().filter(ELSEWHERE::contains).isEmpty()) {
+                if (answer.refusal().filter(UNHEARD::contains).isEmpty()) {
                     log.info("[{}] sends no more; the standby knows", name);
                     return;
                 }
@@ -81,7 +81,8 @@ final class Farewell implements Runnable {
         ShipAnswer greeted = window.ask(greeting);
         return greeted.token() == 0
                 ? greeted
-                : window.ask(new ShipRequest(greeting.shard(), greeted.token(), Lsn.ZERO, greeting.record(), true));
+                : window.ask(new ShipRequest(
+                        greeting.shard(), greeting.epoch(), greeted.token(), Lsn.ZERO, greeting.record(), true));
     }
 
     private boolean pause(int attempt) {

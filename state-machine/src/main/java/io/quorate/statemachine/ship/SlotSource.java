@@ -9,6 +9,7 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;
+import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -36,6 +37,14 @@ record SlotSource(HostedShard shard, String slot, String target) {
     void checkLeads() {
         if (!shard.status().leads()) {
             throw new StandbyLostException("this node does not lead the shard any more");
+        }
+    }
+
+    /** @throws StandbyLostException if this node does not lead the shard in that epoch */
+    void checkLeads(long epoch) {
+        LogStatus status = shard.status();
+        if (!status.leads() || status.epoch() != epoch) {
+            throw new StandbyLostException("this node does not lead the shard in epoch " + epoch + " any more");
         }
     }
 
@@ -70,9 +79,11 @@ record SlotSource(HostedShard shard, String slot, String target) {
     ShipRequest greeting(ShipTarget to) {
         return new ShipRequest(
                 to.shard().orElse(shard.descriptor().shard()),
+                shard.status().epoch(),
                 0,
                 Lsn.ZERO,
-                LogRecord.sessionless(EntryKind.SHIPPED, encode(0, List.of(), to.compression())));
+                LogRecord.sessionless(EntryKind.SHIPPED, encode(0, List.of(), to.compression())),
+                false);
     }
 
     /** What a sender knows, and how much lies behind what its receiver has. */

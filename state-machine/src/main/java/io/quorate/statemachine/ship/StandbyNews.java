@@ -1,12 +1,16 @@
 package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.ship.Freshness;
 import io.quorate.wal.ship.ShipAnswer;
+import io.quorate.wal.ship.ShipRequest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * What a primary tells its standby of itself: how far it was, behind an answer of the standby. Asked for now and then, by a linearizable read, so
@@ -17,6 +21,8 @@ final class StandbyNews {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private final HostedShard shard;
+    /** In which the sender leads. */
+    private long epoch;
     /** Of the standby's last answer. */
     private long newestToken;
 
@@ -32,7 +38,8 @@ final class StandbyNews {
     }
 
     /** Another node answers from now on: tokens of the last one mean nothing to it. */
-    synchronized void begin() {
+    synchronized void begin(long leading) {
+        epoch = leading;
         newestToken = 0;
         token = 0;
         toldToken = 0;
@@ -47,15 +54,27 @@ final class StandbyNews {
         }
     }
 
-    private void ask() {
+    /** Asks at once, behind a refusal, and waits: where this node still leads, the next request shows it. */
+    void refused(ShipAnswer answer) {
+        CompletableFuture<?> asked;
+        synchronized (this) {
+            newestToken = answer.token();
+            asked = ask();
+        }
+        asked.exceptionally(toldByTheNextRefusal -> null).join();
+    }
+
+    private CompletableFuture<Lsn> ask() {
         asking = true;
         askedNanos = System.nanoTime();
         long behind = newestToken;
         long asked = askedNanos;
-        shard.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE).whenComplete((lsn, failure) -> {
+        long leading = epoch;
+        return shard.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE).whenComplete((lsn, failure) -> {
+            boolean leads = failure == null && shard.status().epoch() == leading; // a follower may read, too
             synchronized (this) {
                 asking = false;
-                if (failure == null && newestToken != 0) {
+                if (leads && leading == epoch && newestToken != 0) {
                     token = behind;
                     current = lsn;
                     fresh.primaryHad(lsn, asked);
@@ -69,13 +88,10 @@ final class StandbyNews {
         return token != toldToken || System.nanoTime() - askedNanos >= 2 * EACH.toNanos();
     }
 
-    synchronized long token() {
+    /** A request that tells the latest. */
+    synchronized ShipRequest with(ShardId standby, LogRecord record) {
         toldToken = token;
-        return token;
-    }
-
-    synchronized Lsn current() {
-        return current;
+        return new ShipRequest(standby, epoch, token, current, record, false);
     }
 
     synchronized Optional<Duration> lag() {

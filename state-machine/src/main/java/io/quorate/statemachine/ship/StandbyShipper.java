@@ -52,6 +52,9 @@ final class StandbyShipper implements Runnable, SlotSender {
     /** Since the standby last took something. */
     private int failures;
 
+    /** In which this node led when the present attempt began. */
+    private long epoch;
+
     /** Whether the last attempt found the leader of the standby. */
     private boolean greeted;
 
@@ -139,12 +142,13 @@ final class StandbyShipper implements Runnable, SlotSender {
 
     /** Sends until something fails; or says where to go on. */
     private Optional<String> ship(StandbyLink link, String address) {
-        source.checkLeads();
-        news.begin();
+        epoch = source.shard().status().epoch();
+        source.checkLeads(epoch);
+        news.begin(epoch);
         fit.connected();
         ShipWindow greeting = new ShipWindow(link, (answer, after) -> {}); // what it has may not be of this log
         long begin = System.nanoTime();
-        ShipAnswer start = greeting.ask(request(List.of(), 0));
+        ShipAnswer start = greet(greeting);
         if (start.refusal().isPresent()) {
             boolean elsewhere = !start.leader().isEmpty() && !start.leader().equals(address);
             if (elsewhere && !ShipTarget.isHttp(address)) { // nodes know each other by the port for consensus
@@ -170,6 +174,17 @@ final class StandbyShipper implements Runnable, SlotSender {
         }
         send(new ShipWindow(link, this::taken), start);
         return Optional.empty();
+    }
+
+    /** A standby that knows of a later epoch is shown that this one is the present: the shard may have been put back to an earlier state. */
+    private ShipAnswer greet(ShipWindow window) {
+        ShipAnswer answer = window.ask(request(List.of(), 0));
+        if (!answer.refusal().equals(Optional.of(RejectReason.STALE_EPOCH))) {
+            return answer;
+        }
+        log.warn("[{}] {}; it is told whether this node leads all the same", source.name(), answer.message());
+        news.refused(answer);
+        return window.ask(request(List.of(), 0));
     }
 
     /**
@@ -199,7 +214,7 @@ final class StandbyShipper implements Runnable, SlotSender {
         Lsn next = start.copying() ? copyState(window).next() : start.applied().next();
         int before = 0;
         while (!closed) {
-            source.checkLeads();
+            source.checkLeads(epoch);
             Optional<LogSlice> slice = source.read(next, fit.batching().limits(), IDLE, window::takeAnswersUntil);
             if (slice.isEmpty()) {
                 next = copyState(window).next();
@@ -241,11 +256,8 @@ final class StandbyShipper implements Runnable, SlotSender {
 
     private ShipRequest request(EntryKind kind, Bytes payload) {
         sentBytes += payload.length(); // by this thread only
-        return new ShipRequest(
-                target.shard().orElse(source.shard().descriptor().shard()),
-                news.token(),
-                news.current(),
-                LogRecord.sessionless(kind, payload));
+        return news.with(
+                target.shard().orElse(source.shard().descriptor().shard()), LogRecord.sessionless(kind, payload));
     }
 
     /** The whole state, since the log is not held back that far. Returns the last entry in it. */
@@ -256,7 +268,7 @@ final class StandbyShipper implements Runnable, SlotSender {
             at[0] = part.copy().lsn();
             fit.sent(0);
             window.send(request(EntryKind.STATE, part.encode(target.compression())));
-            source.checkLeads();
+            source.checkLeads(epoch);
             return !closed;
         });
         window.drain();

@@ -126,6 +126,44 @@ class StandbyFaultsTest extends StandbyPair {
         assertThat(metric("problems", SLOT)).isOne();
     }
 
+    @Test
+    void aFormerLeaderIsRefusedAndThePresentOneIsHeardWhateverEpochWasClaimed() {
+        append("a", PATIENCE);
+        long epoch = primary.status().epoch();
+        int had = log().size();
+        long token = send(batch(log()), epoch, 0, Lsn.ZERO, false).token();
+        send(batch(List.of()), epoch, token, new Lsn(had), false);
+        Bytes foreign = new ShippedEntries(LogHistory.of(new UUID(7, 7)), 0, log()).encode(Compression.NONE);
+        assertThat(sendIn(epoch + 1, batch(List.of()))).isEmpty();
+        assertThat(sendIn(epoch + 1, foreign)).contains(RejectReason.OTHER_HISTORY);
+        assertThat(sendIn(epoch, batch(log())))
+                .as("neither a question nor another log fences")
+                .isEmpty();
+
+        assertThat(sendIn(Long.MAX_VALUE, batch(log()))).isEmpty();
+        append("b", PATIENCE);
+
+        assertThat(sendIn(epoch, foreign)).contains(RejectReason.OTHER_HISTORY);
+        ShipAnswer late = send(batch(log()), epoch, token, new Lsn(had), false);
+        assertThat(late.refusal()).as("it led before the fence").contains(RejectReason.STALE_EPOCH);
+        assertThat(standby.status().applied()).isEqualTo(new Lsn(had));
+        assertThat(send(batch(List.of()), epoch, late.token(), Lsn.ZERO, true).refusal())
+                .contains(RejectReason.STALE_EPOCH);
+        assertThat(standby.shipping().silence())
+                .as("its farewell does not count")
+                .isPresent();
+        assertThat(send(batch(log()))).as("a restore has no epoch").isEmpty();
+
+        attach(second, 0);
+        shipping.add(new Shipping(first));
+        assertThat(append("c", PATIENCE).missing()).isEmpty();
+        change(SlotCommand.of(Operation.PAUSE, SLOT));
+        awaitWatch(false);
+        assertThat(wire.overheard())
+                .isNotEmpty()
+                .allMatch(sent -> ShipRequest.decode(sent).epoch() == epoch);
+    }
+
     /** A former primary remembers the checksum of the last entry that it followed, not of the last that it has. */
     @Test
     void theTwoMayChangePlacesAgainAndAgain() {

@@ -98,14 +98,32 @@ abstract class StandbyPair {
     }
 
     ShipAnswer send(Bytes batch, long token, boolean farewell) {
+        return send(batch, 0, token, Lsn.ZERO, farewell);
+    }
+
+    ShipAnswer send(Bytes batch, long epoch, long token, Lsn current, boolean farewell) {
         LogRecord record = LogRecord.sessionless(EntryKind.SHIPPED, batch);
         return standby.shipping()
-                .follow(new ShipRequest(standby.descriptor().shard(), token, Lsn.ZERO, record, farewell), PATIENCE)
+                .follow(
+                        new ShipRequest(standby.descriptor().shard(), epoch, token, current, record, farewell),
+                        PATIENCE)
                 .join();
     }
 
     Optional<RejectReason> send(Bytes batch) {
         return send(batch, 0, false).refusal();
+    }
+
+    Optional<RejectReason> sendIn(long epoch, Bytes batch) {
+        return send(batch, epoch, 0, Lsn.ZERO, false).refusal();
+    }
+
+    /** From a checkpoint, so that it knows only what is stored. */
+    void restartStandby() {
+        standby.checkpoint(PATIENCE).join();
+        second.stop("n1");
+        second.start("n1");
+        standby = second.leader(standby.descriptor());
     }
 
     Bytes request(Bytes batch) {

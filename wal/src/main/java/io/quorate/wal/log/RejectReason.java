@@ -35,7 +35,9 @@ public enum RejectReason {
     /** What was shipped is of a log that went another way than the standby's. */
     OTHER_HISTORY(16, false),
     /** More of the shard's log waits for its archive than that allows: appends are refused until it has caught up. */
-    ARCHIVE_BEHIND(17, true);
+    ARCHIVE_BEHIND(17, true),
+    /** What was shipped comes from a leader of an earlier epoch than one that the standby knows of. */
+    STALE_EPOCH(18, false);
 
     private final int code;
     private final boolean retryable;

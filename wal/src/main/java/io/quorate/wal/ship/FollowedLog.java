@@ -26,6 +26,7 @@ import java.util.UUID;
  *     12    4  parts that are here of the state that was copied last, -1 for all     16  8  its id
  *     24    8  {@link Standing#fork}, 0 for none
  *     32    .  {@link LogHistory}
+ *      .    8  {@link Standing#epoch}; earlier builds leave it out and pass over it, so nothing that is applied may depend on it
  *    end    4  CRC32C of all before
  * </pre>
  *
@@ -46,6 +47,7 @@ public final class FollowedLog {
 
     private long copy;
     private long fork;
+    private long epoch;
     private boolean changed;
     /** Whether it is a standby for good. */
     private boolean succeeded;
@@ -77,7 +79,8 @@ public final class FollowedLog {
 
     /** What others may see of it. */
     public Standing standing() {
-        return new Standing(standby, isCopying(), history, fork == 0 ? Optional.empty() : Optional.of(new Lsn(fork)));
+        Optional<Lsn> forked = fork == 0 ? Optional.empty() : Optional.of(new Lsn(fork));
+        return new Standing(standby, isCopying(), history, forked, epoch);
     }
 
     /**
@@ -87,8 +90,14 @@ public final class FollowedLog {
      * @param copying as {@link #isCopying}
      * @param history its lives
      * @param fork last entry that it has in common with the standby that took its place; empty if none did
+     * @param epoch of the last entry, if that came from a primary, and not within a state; else 0
      */
-    public record Standing(boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork) {}
+    public record Standing(boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork, long epoch) {
+        /** Of a log that has followed no entry. */
+        public Standing(boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork) {
+            this(standby, copying, history, fork, 0);
+        }
+    }
 
     /**
      * Why entries cannot be taken; empty if they can, which includes those that are here already.
@@ -141,6 +150,7 @@ public final class FollowedLog {
     public void followed(LogHistory source, LogEntry last) {
         history = source.upTo(last.lsn());
         lastChecksum = last.checksum();
+        epoch = last.epoch();
         fork = 0;
         changed = true;
     }
@@ -226,6 +236,7 @@ public final class FollowedLog {
     /** Carries out an entry of kind {@link EntryKind#PROMOTE}, which {@link #answerToPromotion} did not answer: the log is a primary's. */
     public void promote(LogEntry entry) {
         standby = false;
+        epoch = 0;
         fork = 0;
         history = history.promoted(
                 groupIn(entry.payload()),
@@ -287,7 +298,7 @@ public final class FollowedLog {
     }
 
     private Bytes encode() {
-        byte[] bytes = new byte[HEADER_BYTES + history.encodedBytes() + Integer.BYTES];
+        byte[] bytes = new byte[HEADER_BYTES + history.encodedBytes() + Long.BYTES + Integer.BYTES];
         ByteBuffer out = ByteBuffer.wrap(bytes);
         out.putInt(MAGIC)
                 .put((byte) VERSION)
@@ -299,6 +310,7 @@ public final class FollowedLog {
                 .putLong(copy)
                 .putLong(fork);
         history.encode(out);
+        out.putLong(epoch);
         out.putInt(Bytes.wrap(bytes).crc32c(0, out.position()));
         return Bytes.wrap(bytes);
     }
@@ -322,6 +334,8 @@ public final class FollowedLog {
         log.parts = stored.intAt(12);
         log.copy = stored.longAt(16);
         log.fork = stored.longAt(24);
+        int epochAt = HEADER_BYTES + log.history.encodedBytes();
+        log.epoch = epochAt + Long.BYTES <= end ? stored.longAt(epochAt) : 0;
         if (log.fork < 0) {
             throw new CorruptFormatException("what a log follows is stored with a fork at entry " + log.fork);
         }

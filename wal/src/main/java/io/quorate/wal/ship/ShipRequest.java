@@ -13,19 +13,24 @@ import java.util.Objects;
  *
  * <pre>
  * offset size  big-endian
- *      0    1  version, 1     1  1  length of the shard's name     2  1  flags: 1 for a farewell, others 0     3  1  reserved, 0
+ *      0    1  version, 2     1  1  length of the shard's name     2  1  flags: 1 for a farewell, others 0     3  1  reserved, 0
  *      4    8  token          12  8  current
- *     20    .  the shard's name, then a {@link LogRecord}
+ *     20    8  epoch
+ *     28    .  the shard's name, then a {@link LogRecord}
  * </pre>
  *
+ * <p>One without an epoch is of version 1, which lacks that field.
+ *
  * @param shard name of the standby
+ * @param epoch in which the sender leads the primary; 0 if it is no leader, as a restore: no epoch fences that
  * @param token that an answer of the standby's leader had; 0 if none had yet
  * @param current where the primary was, at the earliest, when it had that answer; 0 if that is not known
  * @param record of kind {@code SHIPPED} or {@code STATE}
  * @param farewell whether nothing more is sent since somebody wants it so: silence is no sign of the primary's end from then on
  */
-public record ShipRequest(ShardId shard, long token, Lsn current, LogRecord record, boolean farewell) {
-    private static final int VERSION = 1;
+public record ShipRequest(ShardId shard, long epoch, long token, Lsn current, LogRecord record, boolean farewell) {
+    private static final int VERSION = 2;
+    private static final int WITHOUT_EPOCH = 1;
     private static final int FAREWELL = 1;
     private static final int HEADER_BYTES = 20;
 
@@ -33,38 +38,49 @@ public record ShipRequest(ShardId shard, long token, Lsn current, LogRecord reco
         Objects.requireNonNull(shard, "shard");
         Objects.requireNonNull(current, "current");
         Objects.requireNonNull(record, "record");
+        if (epoch < 0) {
+            throw new IllegalArgumentException("epoch < 0: " + epoch);
+        }
     }
 
-    /** One that others may follow. */
+    /** One without an epoch, that others may follow. */
     public ShipRequest(ShardId shard, long token, Lsn current, LogRecord record) {
-        this(shard, token, current, record, false);
+        this(shard, 0, token, current, record, false);
     }
 
     /** The form that {@link #decode} reads. */
     public Bytes encode() {
         Bytes name = Bytes.utf8(shard.value());
-        ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + name.length() + record.length());
-        out.put((byte) VERSION)
+        int version = epoch == 0 ? WITHOUT_EPOCH : VERSION;
+        ByteBuffer out = ByteBuffer.allocate(nameAt(version) + name.length() + record.length());
+        out.put((byte) version)
                 .put((byte) name.length())
                 .put((byte) (farewell ? FAREWELL : 0))
                 .put((byte) 0)
                 .putLong(token)
-                .putLong(current.value())
-                .put(name.buffer())
-                .put(record.encoded().buffer());
+                .putLong(current.value());
+        if (version == VERSION) {
+            out.putLong(epoch);
+        }
+        out.put(name.buffer()).put(record.encoded().buffer());
         return Bytes.wrap(out.array());
+    }
+
+    private static int nameAt(int version) {
+        return version == WITHOUT_EPOCH ? HEADER_BYTES : HEADER_BYTES + Long.BYTES;
     }
 
     /** @throws CorruptFormatException if it is not intact, or of a newer build */
     public static ShipRequest decode(Bytes bytes) {
-        if (bytes.length() < HEADER_BYTES || bytes.at(0) != VERSION || bytes.at(3) != 0) {
-            throw new CorruptFormatException("nothing that was shipped in version " + VERSION + ": " + bytes);
+        int version = bytes.length() < HEADER_BYTES ? 0 : bytes.at(0);
+        if (version < WITHOUT_EPOCH || version > VERSION || bytes.at(3) != 0) {
+            throw new CorruptFormatException("nothing that was shipped in a version up to " + VERSION + ": " + bytes);
         }
         if ((bytes.at(2) & ~FAREWELL) != 0) {
             throw new CorruptFormatException("what was shipped has flags that are not known here: " + bytes.at(2));
         }
         int nameLength = bytes.at(1) & 0xff;
-        int recordAt = HEADER_BYTES + nameLength;
+        int recordAt = nameAt(version) + nameLength;
         if (recordAt > bytes.length()) {
             throw new CorruptFormatException("what was shipped ends within the name of its shard");
         }
@@ -74,7 +90,8 @@ public record ShipRequest(ShardId shard, long token, Lsn current, LogRecord reco
         }
         try {
             return new ShipRequest(
-                    new ShardId(bytes.slice(HEADER_BYTES, nameLength).utf8()),
+                    new ShardId(bytes.slice(nameAt(version), nameLength).utf8()),
+                    version == WITHOUT_EPOCH ? 0 : bytes.longAt(HEADER_BYTES),
                     bytes.longAt(4),
                     new Lsn(bytes.longAt(12)),
                     record,

@@ -16,6 +16,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ShippedState.Copy;
 import io.quorate.wal.ship.ShippedState.Range;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -164,6 +165,21 @@ class FollowedLogTest {
             flipped[bit / 8] ^= (byte) (1 << bit % 8);
             assertThatThrownBy(() -> FollowedLog.load(Bytes.wrap(flipped))).isInstanceOf(CorruptFormatException.class);
         }
+    }
+
+    @Test
+    void theEpochOfTheLastEntryIsStoredUnlessAnEarlierBuildDidThat() {
+        log.followed(HISTORY, entry(1, "a"));
+        Bytes stored = log.drainChange().orElseThrow();
+        assertThat(FollowedLog.load(stored).standing().epoch()).isOne();
+        Bytes head = stored.slice(0, stored.length() - Long.BYTES - Integer.BYTES);
+        ByteBuffer earlier = ByteBuffer.allocate(head.length() + Integer.BYTES)
+                .put(head.buffer())
+                .putInt(head.crc32c());
+        assertThat(FollowedLog.load(Bytes.wrap(earlier.array())).standing())
+                .isEqualTo(new FollowedLog.Standing(true, false, HISTORY, Optional.empty()));
+        log.promote(promotion(2));
+        assertThat(log.standing().epoch()).as("of another life").isZero();
     }
 
     @Test

@@ -100,7 +100,8 @@ class ShippedFormsTest {
         List<Bytes> whole = List.of(
                 record.payload(),
                 state.encode(compression),
-                new ShipRequest(new ShardId("s1"), 1, new Lsn(2), record, random.nextBoolean()).encode(),
+                new ShipRequest(new ShardId("s1"), random.nextInt(2), 1, new Lsn(2), record, random.nextBoolean())
+                        .encode(),
                 new ShipAnswer(Optional.of(RejectReason.GAP), "why", "h:1", new Lsn(2), 3, true, HISTORY).encode());
         List<Function<Bytes, Object>> readers =
                 List.of(ShippedEntries::decode, ShippedState::decode, ShipRequest::decode, ShipAnswer::decode);
@@ -128,7 +129,10 @@ class ShippedFormsTest {
                 LogRecord.sessionless(EntryKind.SHIPPED, entries(2, Bytes.EMPTY).encode(Compression.NONE));
         ShipRequest request = new ShipRequest(new ShardId("s1"), -5, new Lsn(2), record);
         assertThat(ShipRequest.decode(request.encode())).isEqualTo(request);
-        ShipRequest last = new ShipRequest(new ShardId("s1"), -5, new Lsn(2), record, true);
+        assertThat(request.encode().at(0))
+                .as("without an epoch, as earlier builds read it")
+                .isEqualTo((byte) 1);
+        ShipRequest last = new ShipRequest(new ShardId("s1"), 7, -5, new Lsn(2), record, true);
         assertThat(ShipRequest.decode(last.encode())).isEqualTo(last).isNotEqualTo(request);
         for (int flag = 1; flag < 8; flag++) {
             byte[] newer = last.encode().toArray();
