@@ -87,6 +87,7 @@ final class StandbyTakeover implements AutoCloseable {
         boolean complete =
                 standing.standby() && !standing.copying() && standing.history().life() > 0;
         return complete
+                && !standing.diverged() // which of two logs is the right one only a person knows
                 && lookedNanos - awakeNanos >= after.toNanos()
                 && silence.filter(lasted -> lasted.compareTo(after) >= 0).isPresent();
     }

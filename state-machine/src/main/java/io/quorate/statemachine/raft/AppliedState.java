@@ -237,7 +237,15 @@ final class AppliedState {
     void publish(long bytes) {
         maker.applied(bytes);
         clusterTimeMillis = replica.position().clusterTimeMillis();
-        facts = StateFacts.of(replica);
+        StateFacts next = StateFacts.of(replica);
+        if (next.standing().diverged() && !facts.standing().diverged()) {
+            log.error(
+                    "[{}] stopped at entry {}: {}",
+                    descriptor.shard(),
+                    replica.position().lsn(),
+                    next.standing().problem().orElseThrow());
+        }
+        facts = next;
         reader.copying(facts.standing().copying());
         appliedLsn.advance(replica.position().lsn().value());
         appliedIndex.advance(replica.position().index());

@@ -144,9 +144,12 @@ final class LogShipping implements ShardShipping {
                     RejectReason.OTHER_HISTORY,
                     "shard " + shard.descriptor().shard() + " is no standby: it takes appends of its own"));
         }
-        Optional<Rejected> files = objectionOfFiles();
-        if (files.isPresent()) {
-            return files;
+        Optional<Rejected> ofAll = standing()
+                .problem()
+                .map(why -> new Rejected(RejectReason.OTHER_HISTORY, why))
+                .or(this::objectionOfFiles);
+        if (ofAll.isPresent()) {
+            return ofAll;
         }
         try {
             if (record.kind() == EntryKind.SHIPPED) {

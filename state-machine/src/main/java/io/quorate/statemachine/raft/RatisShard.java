@@ -335,7 +335,8 @@ final class RatisShard implements HostedShard, GroupEvents {
                 .or(committed::problem)
                 .or(senders().unreadable()::problem)
                 .or(() -> view.staysOpen() ? Optional.empty() : Optional.of(context.closed()))
-                .or(() -> shared.disk().isFull() ? Optional.of(shared.disk().message()) : Optional.empty());
+                .or(() -> shared.disk().isFull() ? Optional.of(shared.disk().message()) : Optional.empty())
+                .or(state.facts().standing()::problem);
     }
 
     @Override

@@ -10,8 +10,10 @@ import io.quorate.statemachine.store.StateDigest;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.LogHistory;
@@ -124,6 +126,45 @@ class StandbyFaultsTest extends StandbyPair {
         assertThat(standby.status().applied()).isEqualTo(last.lsn().next());
         assertThat(wire.batches()).as("it depends on no second comparison").isEqualTo(batches);
         assertThat(metric("problems", SLOT)).isOne();
+        assertThat(standby.status().health())
+                .as("at this feature level its replicas may be of builds that go on")
+                .isEmpty();
+    }
+
+    /** The same at a later feature level; and the primary had gone through an election that it has forgotten, too. */
+    @Test
+    void aStandbyWithAnotherEntryStopsForGoodWhoeverSendsNextUntilItIsPromoted() {
+        primary.raiseVersions(new LogVersions(VersionSupport.DIVERGENCE, 1), PATIENCE)
+                .join();
+        change(new SlotCommand(
+                Operation.CREATE, SLOT, Lsn.ZERO, 0, second.peer("n1").address(), false));
+        List<LogEntry> log = new ArrayList<>(log());
+        LogEntry last = log.get(log.size() - 1);
+        log.add(new LogEntry(last.lsn().next(), last.epoch() + 1, last.timestampMillis(), record("forgotten")));
+        assertThat(send(batch(log))).isEmpty();
+        append("in its place", PATIENCE);
+        append("behind it", PATIENCE);
+        Bytes uncompared = batch(log().subList(log.size(), log.size() + 1));
+        assertThat(sendIn(last.epoch(), uncompared)).as("by its last entry").contains(RejectReason.STALE_EPOCH);
+
+        try (LoggedLines lines = new LoggedLines("io.quorate.statemachine.raft");
+                Shipping sender = new Shipping(first)) {
+            awaitProblem("the logs differ");
+            assertThat(lines.all()).anyMatch(line -> line.matches("ERROR .*stopped at entry.*the logs differ.*"));
+            assertThat(sender.progress(primary.descriptor(), SLOT).orElseThrow().applied())
+                    .isEqualTo(Lsn.ZERO);
+        }
+        restartStandby();
+        long batches = wire.batches();
+        shipping.add(new Shipping(first));
+
+        assertThat(send(uncompared)).contains(RejectReason.OTHER_HISTORY);
+        awaitProblem("it takes no more");
+        assertThat(wire.batches()).isEqualTo(batches);
+        assertThat(standby.status().applied()).isEqualTo(last.lsn().next());
+        assertThat(standby.status().health().orElseThrow()).contains("the logs differ");
+        assertThat(standby.shipping().promote(false, PATIENCE).join()).isInstanceOf(Committed.class);
+        assertThat(standby.status().health()).isEmpty();
     }
 
     @Test

@@ -132,6 +132,9 @@ public final class BatchSequencer {
             ShippedEntries shipped, Function<LogEntry, ApplyResult> application, Consumer<LogEntry> placed) {
         Optional<Rejected> objection = followed.objectionTo(shipped, applied());
         if (objection.isPresent()) {
+            if (versions.current().featureLevel() >= VersionSupport.DIVERGENCE) {
+                followed.stopIfDiverged(shipped, applied());
+            }
             return objection.get();
         }
         Optional<LogEntry> last = Optional.empty();

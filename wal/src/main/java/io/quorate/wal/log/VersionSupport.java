@@ -19,8 +19,11 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** From this feature level on a log may be succeeded for good. */
     public static final int SUCCESSION = 4;
 
+    /** From this feature level on a standby stops for good where it finds that its primary has another entry. */
+    public static final int DIVERGENCE = 5;
+
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */
-    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, SUCCESSION);
+    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, DIVERGENCE);
 
     public VersionSupport {
         Objects.requireNonNull(featureLevels, "featureLevels");

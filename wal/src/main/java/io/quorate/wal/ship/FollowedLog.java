@@ -21,7 +21,7 @@ import java.util.UUID;
  * <pre>
  * offset size  big-endian
  *      0    4  magic "QFLW"     4  1  version, 1     5  1  1 for a standby, else 0
- *      6    1  1 for one that others have succeeded for good, else 0                     7  1  reserved, 0
+ *      6    1  1 for one that others have succeeded for good, else 0                     7  1  1 for one that has diverged, else 0
  *      8    4  {@link LogEntry#checksum} of the last entry, 0 if it is not known
  *     12    4  parts that are here of the state that was copied last, -1 for all     16  8  its id
  *     24    8  {@link Standing#fork}, 0 for none
@@ -38,6 +38,9 @@ public final class FollowedLog {
     private static final int HEADER_BYTES = 32;
     private static final int ALL = -1;
     private static final int PROMOTION_BYTES = 2 * Long.BYTES + 1;
+    private static final String DIVERGED =
+            "the logs differ: the last entry of this standby is not the one that its primary has there,"
+                    + " and it takes no more; promote it, or remove it and create it anew";
 
     private boolean standby;
     private LogHistory history;
@@ -51,6 +54,8 @@ public final class FollowedLog {
     private boolean changed;
     /** Whether it is a standby for good. */
     private boolean succeeded;
+    /** Whether its primary has shown another entry than the last one here. Only a promotion ends that. */
+    private boolean diverged;
 
     private FollowedLog(boolean standby, LogHistory history) {
         this.standby = standby;
@@ -80,7 +85,7 @@ public final class FollowedLog {
     /** What others may see of it. */
     public Standing standing() {
         Optional<Lsn> forked = fork == 0 ? Optional.empty() : Optional.of(new Lsn(fork));
-        return new Standing(standby, isCopying(), history, forked, epoch);
+        return new Standing(standby, isCopying(), history, forked, epoch, diverged);
     }
 
     /**
@@ -91,11 +96,18 @@ public final class FollowedLog {
      * @param history its lives
      * @param fork last entry that it has in common with the standby that took its place; empty if none did
      * @param epoch of the last entry, if that came from a primary, and not within a state; else 0
+     * @param diverged whether it takes nothing any more, see {@link #stopIfDiverged}
      */
-    public record Standing(boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork, long epoch) {
+    public record Standing(
+            boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork, long epoch, boolean diverged) {
         /** Of a log that has followed no entry. */
         public Standing(boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork) {
-            this(standby, copying, history, fork, 0);
+            this(standby, copying, history, fork, 0, false);
+        }
+
+        /** What an operator has to see to; empty if nothing. */
+        public Optional<String> problem() {
+            return diverged ? Optional.of(DIVERGED) : Optional.empty();
         }
     }
 
@@ -117,15 +129,31 @@ public final class FollowedLog {
                             ? "the state is being copied, and entries follow behind it"
                             : "entries from " + applied.next() + " on are missing before " + first));
         }
-        int theirs = checksumAt(shipped, applied);
-        boolean differs = theirs != 0 && lastChecksum != 0 && theirs != lastChecksum;
-        return differs
+        return differs(shipped, applied)
                 ? Optional.of(new Rejected(
                         RejectReason.OTHER_HISTORY,
                         String.format(
                                 "entry %s has the checksum %08x here and %08x at the sender: the logs differ",
-                                applied, lastChecksum, theirs)))
+                                applied, lastChecksum, checksumAt(shipped, applied))))
                 : Optional.empty();
+    }
+
+    /**
+     * Takes nothing from now on if entries that were refused show another one than the last that is here: the next sender may not have that to
+     * compare. From feature level {@link io.quorate.wal.log.VersionSupport#DIVERGENCE} on, since replicas of earlier builds would go on.
+     *
+     * @param applied last entry that is here
+     */
+    public void stopIfDiverged(ShippedEntries shipped, Lsn applied) {
+        if (objectionTo(shipped.history(), applied).isEmpty() && differs(shipped, applied)) {
+            diverged = true;
+            changed = true;
+        }
+    }
+
+    private boolean differs(ShippedEntries shipped, Lsn applied) {
+        int theirs = shipped.entries().isEmpty() ? 0 : checksumAt(shipped, applied);
+        return theirs != 0 && lastChecksum != 0 && theirs != lastChecksum;
     }
 
     private static int checksumAt(ShippedEntries shipped, Lsn lsn) {
@@ -139,6 +167,9 @@ public final class FollowedLog {
     }
 
     private Optional<Rejected> objectionTo(LogHistory source, Lsn applied) {
+        if (diverged) {
+            return Optional.of(new Rejected(RejectReason.OTHER_HISTORY, DIVERGED));
+        }
         return standby
                 ? history.objectionTo(source, applied).map(why -> new Rejected(RejectReason.OTHER_HISTORY, why))
                 : Optional.of(new Rejected(
@@ -236,6 +267,7 @@ public final class FollowedLog {
     /** Carries out an entry of kind {@link EntryKind#PROMOTE}, which {@link #answerToPromotion} did not answer: the log is a primary's. */
     public void promote(LogEntry entry) {
         standby = false;
+        diverged = false;
         epoch = 0;
         fork = 0;
         history = history.promoted(
@@ -304,7 +336,7 @@ public final class FollowedLog {
                 .put((byte) VERSION)
                 .put((byte) (standby ? 1 : 0))
                 .put((byte) (succeeded ? 1 : 0))
-                .put((byte) 0)
+                .put((byte) (diverged ? 1 : 0))
                 .putInt(lastChecksum)
                 .putInt(parts)
                 .putLong(copy)
@@ -330,6 +362,7 @@ public final class FollowedLog {
         }
         FollowedLog log = new FollowedLog(stored.at(5) == 1, LogHistory.decode(stored, HEADER_BYTES));
         log.succeeded = stored.at(6) == 1;
+        log.diverged = stored.at(7) == 1;
         log.lastChecksum = stored.intAt(8);
         log.parts = stored.intAt(12);
         log.copy = stored.longAt(16);

@@ -66,6 +66,25 @@ class FollowedLogTest {
         assertRefused(log.objectionTo(shipped(5, entry(2, "b")), new Lsn(1)), RejectReason.OTHER_HISTORY, differs);
     }
 
+    @Test
+    void anotherLastEntryOfItsOwnPrimaryStopsItUntilItIsPromoted() {
+        Lsn last = new Lsn(1);
+        log.followed(HISTORY, entry(1, "a"));
+        log.stopIfDiverged(shipped(5, entry(3, "behind a gap")), last);
+        log.stopIfDiverged(new ShippedEntries(LogHistory.of(STANDBY), 0, List.of(entry(1, "foreign"))), last);
+        assertThat(log.standing().problem()).isEmpty();
+        log.drainChange();
+
+        log.stopIfDiverged(shipped(0, entry(1, "x")), last);
+
+        FollowedLog restarted = FollowedLog.load(log.drainChange().orElseThrow());
+        assertRefused(restarted.objectionTo(shipped(0, entry(2, "b")), last), RejectReason.OTHER_HISTORY, "no more");
+        assertThat(restarted.answerToPromotion(FollowedLog.promotion(STANDBY, false)))
+                .isEmpty();
+        restarted.promote(promotion(2));
+        assertThat(restarted.standing().problem()).isEmpty();
+    }
+
     @Property
     void whatIsStoredBrokenWithTheRightChecksumIsReadOrRefused(@ForAll long seed) {
         FollowedLog following = FollowedLog.standby();
