@@ -22,6 +22,9 @@ final class MetricHelp {
             Map.entry("quorate_rejects_total", "Appends that were rejected, by reason."),
             Map.entry("quorate_sessions", "Writer sessions that are open."),
             Map.entry("quorate_slots", "Replication slots of the shard."),
+            Map.entry(
+                    "quorate_slots_invalidated",
+                    "Replication slots that held back too much, and keep no log any more."),
             Map.entry("quorate_slot_lag_entries", "Entries that the slowest replication slot has not confirmed."),
             Map.entry("quorate_slot_fsync_seconds", "fsyncs of the committed log that is kept for replication slots."),
             Map.entry("quorate_slot_held_bytes", "Log that the greediest replication slot holds back on this node."),

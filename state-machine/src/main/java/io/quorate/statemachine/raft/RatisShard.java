@@ -112,6 +112,7 @@ final class RatisShard implements HostedShard, GroupEvents {
         this.slots = new ShardSlots(descriptor.shard().value(), state, committed, cold, system);
         committed.segments().fsyncs().ifPresent(timer -> metrics.add("slot.fsync", timer));
         metrics.gauge("slots", () -> state.facts().slots().size());
+        metrics.gauge("slots.invalidated", slots::invalidated);
         metrics.gauge("slot.lag.entries", () -> slots.most(SlotStatus::lagEntries));
         metrics.gauge("slot.held.bytes", () -> slots.most(SlotStatus::heldBytes));
         this.tailer =

@@ -73,6 +73,13 @@ final class ShardSlots {
                 .orElse(0);
     }
 
+    /** How many were invalidated, and not dropped since. */
+    long invalidated() {
+        return state.facts().slots().stream()
+                .filter(slot -> slot.condition() == Slot.Condition.INVALIDATED)
+                .count();
+    }
+
     CompletableFuture<AppendOutcome> change(SlotCommand command, Duration timeout) {
         return appends.append(
                 LogRecord.sessionless(EntryKind.SLOT, command.encode()), VersionSupport.SLOTS, "slots", timeout);

@@ -3,6 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.codahale.metrics.Gauge;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
@@ -174,7 +175,11 @@ class SlotTest {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             cluster.leader(shard).raiseVersions(WITH_SLOTS, PATIENCE).join();
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
+                    LoggedLines lines = new LoggedLines("io.quorate.statemachine.raft");
                     Load load = Load.start(client.shard(shard.shard()), 4, 2000)) {
+                Gauge<?> invalidated =
+                        cluster.leader(shard).metrics().getGauges().get("quorate.slots.invalidated;shard=s1");
+                assertThat(((Number) invalidated.getValue()).longValue()).isZero();
                 create(cluster, shard, "greedy", 100_000);
                 create(cluster, shard, "patient", 0);
                 await("invalidated").atMost(PATIENCE).until(() -> {
@@ -184,6 +189,9 @@ class SlotTest {
                             .toList();
                     return conditions.equals(List.of(Condition.INVALIDATED, Condition.ACTIVE));
                 });
+                assertThat(((Number) invalidated.getValue()).longValue()).isOne();
+                assertThat(lines.all())
+                        .anyMatch(line -> line.matches("WARN .*slot greedy holds back .* it is invalidated.*"));
                 load.stop();
                 assertThat(load.unacknowledged()).isEmpty();
             }
