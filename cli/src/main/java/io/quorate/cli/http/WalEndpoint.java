@@ -65,6 +65,7 @@ public final class WalEndpoint {
         }
         Optional<String> objection = seal.get().objection(exchange.getRequestHeaders()::getFirst);
         if (objection.isPresent()) {
+            seal.get().introduction(exchange.getRequestHeaders()::getFirst).forEach(exchange.getResponseHeaders()::set);
             return Answer.text(401, "refused: " + objection.get());
         }
         if (!room.tryAcquire()) {

@@ -136,7 +136,12 @@ class HttpStandbyTest {
                             LogRecord.sessionless(EntryKind.SHIPPED, nothing.encode(Compression.NONE)))
                     .encode()
                     .toArray();
-            Map<String, String> headers = seal.seal(request);
+            HttpResponse<String> elsewhere = post(request, seal.seal(request, seal.token()));
+            assertThat(elsewhere.statusCode())
+                    .as("it was meant for another process")
+                    .isEqualTo(401);
+            String token = elsewhere.headers().firstValue(ShipSeal.RECEIVER).orElseThrow();
+            Map<String, String> headers = seal.seal(request, token);
             HttpResponse<String> answer = post(request, headers);
             assertThat(answer.body()).contains("\"taken\":false", "\"reason\":\"OTHER_HISTORY\"", "\"applied\":");
             assertThat(answer.statusCode())
@@ -144,26 +149,26 @@ class HttpStandbyTest {
                     .isEqualTo(409);
             assertRefused(401, "it was sent before", request, headers);
             assertRefused(401, "headers Quorate-Time", request, Map.of());
-            assertRefused(401, "signature does not match", new byte[] {1}, seal.seal(request));
-            assertRefused(400, "malformed", new byte[] {1}, seal.seal(new byte[] {1}));
+            assertRefused(401, "signature does not match", new byte[] {1}, seal.seal(request, token));
+            assertRefused(400, "malformed", new byte[] {1}, seal.seal(new byte[] {1}, token));
             byte[] oversized = new byte[(8 << 20) + 1];
-            assertRefused(413, "more than", oversized, seal.seal(oversized));
+            assertRefused(413, "more than", oversized, seal.seal(oversized, token));
             ShipSeal late = new ShipSeal(KEY, () -> Instant.now().minusSeconds(3600));
-            assertRefused(401, "more than 60 s apart", request, late.seal(request));
+            assertRefused(401, "more than 60 s apart", request, late.seal(request, token));
             ShipSeal other = new ShipSeal(new byte[32], InstantSource.system());
-            assertRefused(401, "signature does not match", request, other.seal(request));
+            assertRefused(401, "signature does not match", request, other.seal(request, token));
 
             for (int i = 0; i < 30; i++) { // more than are taken at once
                 try (Socket dies = new Socket("127.0.0.1", port)) {
                     StringBuilder head = new StringBuilder("POST " + HttpShipping.PATH + " HTTP/1.1\r\nHost: x\r\n");
-                    seal.seal(request).forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
+                    seal.seal(request, token).forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
                     String half = head + "Content-Length: 1000\r\n\r\nhalf";
                     dies.getOutputStream().write(half.getBytes(StandardCharsets.US_ASCII));
                 }
             }
             await("there is room again")
                     .atMost(PATIENCE)
-                    .until(() -> post(request, seal.seal(request)).statusCode() == 409);
+                    .until(() -> post(request, seal.seal(request, token)).statusCode() == 409);
 
             two.atB("standby promote orders --yes");
             assertThat(two.atB("kv get orders k2")).isEqualTo("v2");

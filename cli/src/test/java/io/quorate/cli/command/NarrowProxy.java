@@ -13,7 +13,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Before a standby: answers 413 to each batch of several entries, and passes the rest on. */
@@ -36,7 +35,7 @@ final class NarrowProxy implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    /** Of all that came. */
+    /** Of all that came, but for what comes again with the standby's token. */
     long payloadBytes() {
         return payloadBytes.get();
     }
@@ -45,14 +44,17 @@ final class NarrowProxy implements AutoCloseable {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             LogRecord record = ShipRequest.decode(Bytes.wrap(body)).record();
-            payloadBytes.addAndGet(record.payload().length());
+            if (!ShipSeal.UNKNOWN_RECEIVER.equals(exchange.getRequestHeaders().getFirst(ShipSeal.RECEIVER))) {
+                payloadBytes.addAndGet(record.payload().length());
+            }
             if (ShippedEntries.decode(record.payload()).entries().size() > 1) {
                 exchange.sendResponseHeaders(413, -1);
                 return;
             }
             HttpRequest.Builder request =
                     HttpRequest.newBuilder(standby).POST(HttpRequest.BodyPublishers.ofByteArray(body));
-            for (String name : List.of("Accept", ShipSeal.TIME, ShipSeal.NONCE, ShipSeal.DIGEST, ShipSeal.SIGNATURE)) {
+            request.header("Accept", exchange.getRequestHeaders().getFirst("Accept"));
+            for (String name : ShipSeal.HEADERS) {
                 request.header(name, exchange.getRequestHeaders().getFirst(name));
             }
             HttpResponse<byte[]> answer = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())

@@ -218,10 +218,10 @@ class NodeHttpServerTest {
         try {
             for (int i = 0; i < NodeHttpServer.THREADS - 1; i++) {
                 slow.add(new Socket());
-                beginToShip(slow.get(i), i < 4 ? seal.seal(body) : Map.of());
+                beginToShip(slow.get(i), i < 4 ? seal.seal(body, seal.token()) : Map.of());
             }
             HttpRequest.Builder post = request("http", HttpShipping.PATH).POST(BodyPublishers.ofByteArray(body));
-            seal.seal(body).forEach(post::header);
+            seal.seal(body, seal.token()).forEach(post::header);
 
             assertThat(HttpClient.newHttpClient()
                             .send(post.build(), BodyHandlers.ofString())

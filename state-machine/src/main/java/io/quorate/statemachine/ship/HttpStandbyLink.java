@@ -16,6 +16,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import javax.net.ssl.SSLParameters;
@@ -25,11 +26,15 @@ final class HttpStandbyLink implements StandbyLink {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration ANSWER = Duration.ofSeconds(15);
     private static final int QUOTED_BYTES = 300;
+    /** Of one request; more receivers than these do not take turns by chance. */
+    private static final int MOST_INTRODUCTIONS = 2;
 
     private final URI uri;
     private final HttpShipping how;
     private final HttpClient client;
     private CompletableFuture<ShipAnswer> last = CompletableFuture.completedFuture(null);
+    /** Token of who answered last. The first request of a link, which learns it, is a short one. */
+    private volatile String receiver = ShipSeal.UNKNOWN_RECEIVER;
 
     private HttpStandbyLink(String address, HttpShipping how, HttpClient client) {
         this.uri = URI.create(address + HttpShipping.PATH);
@@ -50,24 +55,42 @@ final class HttpStandbyLink implements StandbyLink {
     @Override
     public CompletableFuture<ShipAnswer> send(ShipRequest request) {
         byte[] body = request.encode().toArray();
-        last = last.thenCompose(before -> post(body));
+        last = last.thenCompose(before -> post(body, 0));
         return last;
     }
 
-    private CompletableFuture<ShipAnswer> post(byte[] body) {
+    private CompletableFuture<ShipAnswer> post(byte[] body, int introductions) {
         HttpRequest.Builder post = HttpRequest.newBuilder(uri)
                 .timeout(ANSWER)
                 .header("Content-Type", HttpShipping.BYTES)
                 .header("Accept", HttpShipping.BYTES)
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body));
-        Map<String, String> seal = how.seal().seal(body);
+        Map<String, String> seal = how.seal().seal(body, receiver);
         seal.forEach(post::header);
-        return client.sendAsync(post.build(), head -> new BoundedBody()).handle((response, failure) -> {
-            if (failure != null) {
-                throw new StandbyLostException(uri + ": " + rootOf(failure) + advice(failure), failure);
-            }
-            return read(response, seal.get(ShipSeal.NONCE));
-        });
+        String nonce = seal.get(ShipSeal.NONCE);
+        return client.sendAsync(post.build(), head -> new BoundedBody())
+                .exceptionally(failure -> {
+                    throw new StandbyLostException(uri + ": " + rootOf(failure) + advice(failure), failure);
+                })
+                .thenCompose(response -> {
+                    Optional<String> other = introduced(response, nonce);
+                    if (other.isEmpty()) {
+                        return CompletableFuture.completedFuture(read(response, nonce));
+                    }
+                    if (introductions == MOST_INTRODUCTIONS) {
+                        throw new StandbyLostException(
+                                uri + ": another process answers each time; an address has to lead to one node");
+                    }
+                    receiver = other.get();
+                    return post(body, introductions + 1);
+                });
+    }
+
+    /** The token of a receiver that refused this very request, since it was sealed for another one. */
+    private Optional<String> introduced(HttpResponse<byte[]> response, String nonce) {
+        String signature = response.headers().firstValue(ShipSeal.SIGNATURE).orElse("");
+        return response.headers().firstValue(ShipSeal.RECEIVER).filter(token -> how.seal()
+                .isIntroduction(nonce, token, signature));
     }
 
     /** A node that does not accept a certificate hangs up without a word. */

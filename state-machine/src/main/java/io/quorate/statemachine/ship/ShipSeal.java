@@ -9,24 +9,38 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Shows that a request over HTTP comes from whoever has the same key, as it is, now, and for the first time: HMAC-SHA256 (RFC 2104) over the
- * time, a nonce and a digest of the body. All three are headers, so that no stranger's body has to be kept. An answer is signed with the nonce of
- * its request. Thread-safe.
+ * time, a nonce, the receiver's token and a digest of the body. All four are headers, so that no stranger's body has to be kept. An answer is signed
+ * with the nonce of its request.
+ *
+ * <p>The token is random, and stands for one memory of nonces: another node has another one, and so has this one after a restart, or once its clock is
+ * back at a time whose nonces it has forgotten. A sender learns it from a refusal, see {@link #introduction}. Thread-safe.
  */
 public final class ShipSeal {
     public static final String TIME = "Quorate-Time";
     public static final String NONCE = "Quorate-Nonce";
+    public static final String RECEIVER = "Quorate-Receiver";
     public static final String DIGEST = "Quorate-Digest";
     public static final String SIGNATURE = "Quorate-Signature";
+
+    /** All that a request needs. */
+    public static final List<String> HEADERS = List.of(TIME, NONCE, RECEIVER, DIGEST, SIGNATURE);
+
+    /** In the place of a token that is not known yet. */
+    public static final String UNKNOWN_RECEIVER = "0".repeat(32);
 
     /** That clocks of sender and receiver may differ, transfer included. */
     public static final Duration MOST_SKEW = Duration.ofSeconds(60);
@@ -37,8 +51,12 @@ public final class ShipSeal {
     /** In the place of the time, so that no answer passes for a request, nor the other way round. */
     private static final String ANSWER = "answer";
 
+    /** The same for an {@link #introduction}. */
+    private static final String INTRODUCTION = "receiver";
+
     private static final String HMAC = "HmacSHA256";
     private static final int NONCE_BYTES = 16;
+    private static final Pattern RANDOM = Pattern.compile("[0-9a-f]{" + 2 * NONCE_BYTES + "}");
     /** Within twice the skew; beyond it requests are refused until some are forgotten. */
     private static final int MOST_NONCES = 1 << 17;
 
@@ -49,6 +67,10 @@ public final class ShipSeal {
     private final TreeMap<Long, Set<String>> byTime = new TreeMap<>();
 
     private int nonces;
+    /** Invariant: each nonce that was believed with it is remembered, or of a time up to {@link #forgottenMillis}. */
+    private String token = randomHex();
+
+    private long forgottenMillis = -1;
 
     /** @throws IllegalArgumentException if the key has fewer than {@value #LEAST_KEY_BYTES} bytes */
     public ShipSeal(byte[] key, InstantSource clock) {
@@ -59,14 +81,40 @@ public final class ShipSeal {
         this.clock = clock;
     }
 
-    /** Headers for a body. */
-    public Map<String, String> seal(byte[] body) {
-        byte[] nonce = new byte[NONCE_BYTES];
-        random.nextBytes(nonce);
+    /**
+     * Headers for a body.
+     *
+     * @param receiver token of who is to believe it, or {@link #UNKNOWN_RECEIVER}
+     */
+    public Map<String, String> seal(byte[] body, String receiver) {
         String time = Long.toString(clock.millis());
-        String once = HexFormat.of().formatHex(nonce);
+        String once = randomHex();
         String digest = digest(body);
-        return Map.of(TIME, time, NONCE, once, DIGEST, digest, SIGNATURE, sign(time, once, digest));
+        String signature = sign(time, once, receiver + digest);
+        return Map.of(TIME, time, NONCE, once, RECEIVER, receiver, DIGEST, digest, SIGNATURE, signature);
+    }
+
+    private String randomHex() {
+        byte[] bytes = new byte[NONCE_BYTES];
+        random.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    /** What requests have to be sealed for, to be believed here now. */
+    public synchronized String token() {
+        return token;
+    }
+
+    /** Headers for the answer to a request that met an {@link #objection}: the token, signed, if its sender has the key and lacks that; else none. */
+    public Map<String, String> introduction(UnaryOperator<String> header) {
+        String own = token();
+        return isSigned(header) && !own.equals(header.apply(RECEIVER))
+                ? Map.of(RECEIVER, own, SIGNATURE, sign(INTRODUCTION, header.apply(NONCE), own))
+                : Map.of();
+    }
+
+    boolean isIntroduction(String nonce, String receiver, String signature) {
+        return RANDOM.matcher(receiver).matches() && isSame(sign(INTRODUCTION, nonce, receiver), signature);
     }
 
     /** The header {@link #SIGNATURE} of the answer to the request with a nonce. */
@@ -89,31 +137,50 @@ public final class ShipSeal {
      * @param header value of a header by its name; null if it is not there
      */
     public Optional<String> objection(UnaryOperator<String> header) {
-        String time = header.apply(TIME);
-        String nonce = header.apply(NONCE);
-        String digest = header.apply(DIGEST);
-        String signature = header.apply(SIGNATURE);
-        if (time == null || nonce == null || digest == null || signature == null) {
-            return Optional.of(
-                    "the headers " + TIME + ", " + NONCE + ", " + DIGEST + " and " + SIGNATURE + " are needed");
+        if (!isComplete(header)) {
+            return Optional.of("the headers " + String.join(", ", HEADERS) + " are needed");
         }
-        boolean readable = time.matches("\\d{1,15}")
-                && nonce.matches("[0-9a-f]{" + 2 * NONCE_BYTES + "}")
-                && digest.matches("[0-9a-f]{64}");
-        if (!readable || !isSame(sign(time, nonce, digest), signature)) {
+        if (!isSigned(header)) {
             return Optional.of("the signature does not match: is the key the same on both sides?");
         }
-        long then = Long.parseLong(time);
+        long then = Long.parseLong(header.apply(TIME));
         long now = clock.millis();
         if (Math.abs(now - then) > MOST_SKEW.toMillis()) {
             return Optional.of("it was signed at " + Instant.ofEpochMilli(then) + ", and it is "
                     + Instant.ofEpochMilli(now) + " here: more than " + MOST_SKEW.toSeconds() + " s apart");
         }
-        return once(nonce, then, now);
+        return once(header.apply(NONCE), header.apply(RECEIVER), then, now);
     }
 
-    private synchronized Optional<String> once(String nonce, long then, long now) {
-        Map<Long, Set<String>> old = byTime.headMap(now - MOST_SKEW.toMillis());
+    private static boolean isComplete(UnaryOperator<String> header) {
+        return HEADERS.stream().map(header).allMatch(Objects::nonNull);
+    }
+
+    private boolean isSigned(UnaryOperator<String> header) {
+        String time = header.apply(TIME);
+        String nonce = header.apply(NONCE);
+        String receiver = header.apply(RECEIVER);
+        String digest = header.apply(DIGEST);
+        return isComplete(header)
+                && time.matches("\\d{1,15}")
+                && RANDOM.matcher(nonce).matches()
+                && RANDOM.matcher(receiver).matches()
+                && digest.matches("[0-9a-f]{64}")
+                && isSame(sign(time, nonce, receiver + digest), header.apply(SIGNATURE));
+    }
+
+    private synchronized Optional<String> once(String nonce, String receiver, long then, long now) {
+        if (receiver.equals(token) && then <= forgottenMillis) { // the clock was set back
+            token = randomHex();
+            forgottenMillis = -1;
+            byTime.clear();
+            nonces = 0;
+        }
+        if (!receiver.equals(token)) {
+            return Optional.of("it was signed for another receiver; sign it for the one in the header " + RECEIVER);
+        }
+        SortedMap<Long, Set<String>> old = byTime.headMap(now - MOST_SKEW.toMillis());
+        forgottenMillis = old.isEmpty() ? forgottenMillis : old.lastKey();
         nonces -= old.values().stream().mapToInt(Set::size).sum();
         old.clear();
         if (nonces >= MOST_NONCES) {
@@ -140,12 +207,12 @@ public final class ShipSeal {
         }
     }
 
-    private String sign(String time, String nonce, String digest) {
+    private String sign(String time, String nonce, String hex) {
         try {
             Mac mac = Mac.getInstance(HMAC);
             mac.init(key);
             mac.update((time + "\n" + nonce + "\n").getBytes(StandardCharsets.US_ASCII));
-            mac.update(HexFormat.of().parseHex(digest));
+            mac.update(HexFormat.of().parseHex(hex));
             return HexFormat.of().formatHex(mac.doFinal());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this JVM has no " + HMAC, e);

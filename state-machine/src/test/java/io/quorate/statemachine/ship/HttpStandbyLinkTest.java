@@ -3,6 +3,8 @@ package io.quorate.statemachine.ship;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -17,6 +19,8 @@ import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -32,8 +36,7 @@ class HttpStandbyLinkTest {
     }
 
     private ShipAnswer ask(UnaryOperator<String> signatureByNonce, String type, byte[] body) throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        server.createContext("/", exchange -> {
+        return askOf(exchange -> {
             try (exchange) {
                 Optional.ofNullable(signatureByNonce.apply(
                                 exchange.getRequestHeaders().getFirst(ShipSeal.NONCE)))
@@ -43,6 +46,32 @@ class HttpStandbyLinkTest {
                 exchange.getResponseBody().write(body);
             }
         });
+    }
+
+    /** Of receivers with the key, whose refusals somebody on the way may change. */
+    private ShipAnswer askOf(Supplier<ShipSeal> receivers, Consumer<Headers> onTheWay) throws IOException {
+        return askOf(exchange -> {
+            try (exchange) {
+                ShipSeal receiver = receivers.get();
+                UnaryOperator<String> header = exchange.getRequestHeaders()::getFirst;
+                Headers answer = exchange.getResponseHeaders();
+                if (receiver.objection(header).isPresent()) {
+                    receiver.introduction(header).forEach(answer::set);
+                    onTheWay.accept(answer);
+                    exchange.sendResponseHeaders(401, -1);
+                    return;
+                }
+                answer.set(ShipSeal.SIGNATURE, receiver.signAnswer(header.apply(ShipSeal.NONCE), BODY));
+                answer.set("Content-Type", HttpShipping.BYTES);
+                exchange.sendResponseHeaders(200, BODY.length);
+                exchange.getResponseBody().write(BODY);
+            }
+        });
+    }
+
+    private ShipAnswer askOf(HttpHandler handler) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", handler);
         server.start();
         try (StandbyLink link = HttpStandbyLink.connector(new HttpShipping(seal, Optional.empty()))
                 .apply("http://127.0.0.1:" + server.getAddress().getPort())) {
@@ -52,6 +81,16 @@ class HttpStandbyLinkTest {
         } finally {
             server.stop(0);
         }
+    }
+
+    @Test
+    void theReceiversTokenIsLearnedFromItsSignedRefusalAndNotForEver() throws IOException {
+        Supplier<ShipSeal> anew = () -> new ShipSeal(new byte[32], InstantSource.system());
+        ShipSeal receiver = anew.get();
+        assertThat(askOf(() -> receiver, headers -> {})).isEqualTo(TAKEN);
+        assertThatThrownBy(() -> askOf(() -> receiver, headers -> headers.set(ShipSeal.RECEIVER, seal.token())))
+                .hasMessageContaining("status 401");
+        assertThatThrownBy(() -> askOf(anew, headers -> {})).hasMessageContaining("has to lead to one node");
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -23,23 +22,49 @@ class ShipSealTest {
 
     @Test
     void aRequestIsBelievedOnceWithinAMinute() {
-        Map<String, String> headers = seal.seal(BODY);
+        Map<String, String> headers = seal.seal(BODY, seal.token());
         assertThat(objection(headers)).isEmpty();
         assertThat(objection(headers).orElseThrow()).contains("sent before");
         now = now.plusSeconds(60);
         assertThat(objection(headers).orElseThrow()).contains("sent before");
-        Map<String, String> old = seal.seal(BODY);
+        Map<String, String> old = seal.seal(BODY, seal.token());
         now = now.plusSeconds(61);
         assertThat(objection(headers).orElseThrow()).contains("apart");
         assertThat(objection(old).orElseThrow()).contains("apart");
     }
 
     @Test
+    void itIsNotBelievedByAnotherProcessWhichTellsItsTokenToWhoeverHasTheKey() {
+        Map<String, String> headers = seal.seal(BODY, seal.token());
+        ShipSeal other = new ShipSeal(KEY, () -> now);
+
+        assertThat(other.objection(headers::get).orElseThrow()).contains("another receiver");
+        assertThat(other.introduction(headers::get)).containsEntry(ShipSeal.RECEIVER, other.token());
+        assertThat(seal.introduction(headers::get)).isEmpty();
+        Map<String, String> readdressed = new HashMap<>(headers);
+        readdressed.put(ShipSeal.RECEIVER, other.token());
+        assertThat(other.objection(readdressed::get).orElseThrow()).contains("does not match");
+        assertThat(seal.introduction(readdressed::get)).isEmpty();
+    }
+
+    @Test
+    void norOnceItIsForgottenAndTheClockIsSetBack() {
+        Map<String, String> headers = seal.seal(BODY, seal.token());
+        assertThat(objection(headers)).isEmpty();
+        now = now.plusSeconds(3600);
+        assertThat(objection(seal.seal(BODY, seal.token()))).isEmpty();
+        now = now.minusSeconds(3600);
+
+        assertThat(objection(headers).orElseThrow()).contains("another receiver");
+        assertThat(objection(seal.seal(BODY, seal.token()))).isEmpty();
+    }
+
+    @Test
     void whatIsSignedCannotBeChanged() {
-        Map<String, String> headers = seal.seal(BODY);
+        Map<String, String> headers = seal.seal(BODY, seal.token());
         assertThat(ShipSeal.isBodyOf(headers::get, BODY)).isTrue();
         assertThat(ShipSeal.isBodyOf(headers::get, new byte[] {1, 2})).isFalse();
-        for (String name : List.of(ShipSeal.TIME, ShipSeal.NONCE, ShipSeal.DIGEST, ShipSeal.SIGNATURE)) {
+        for (String name : ShipSeal.HEADERS) {
             Map<String, String> changed = new HashMap<>(headers);
             char last = headers.get(name).charAt(headers.get(name).length() - 1);
             changed.put(name, headers.get(name).replaceAll(".$", last == '1' ? "2" : "1"));
