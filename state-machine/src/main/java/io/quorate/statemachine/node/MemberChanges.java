@@ -288,27 +288,48 @@ final class MemberChanges {
      */
     void remove(ShardId shard, NodeId node) {
         long deadline = calls.deadline();
-        JsonNode leader = leader(shard);
-        Optional<Peer> leaving = member(leader, node);
+        JsonNode first = leader(shard);
         // before anything changes: that there is no such node is a refusal
-        String address = addressOf(node, leaving, deadline)
+        Peer known = member(first, node)
+                .or(() -> registered(node, deadline))
                 .orElseThrow(() -> new AdminException("UNKNOWN_PEER", "the cluster has no node " + node));
+        JsonNode leader = member(first, node).isPresent() ? first : awaitInOrOut(shard, known, deadline);
+        Optional<Peer> leaving = member(leader, node);
         if (leaving.isPresent()) {
             List<Peer> staying = ClusterCalls.members(leader).stream()
                     .filter(peer -> peer.role().votes() && !peer.id().node().equals(node))
                     .toList();
             checkQuorum(shard, leader, staying, deadline);
             handOver(shard, leaving.get(), staying, deadline);
-            ObjectNode arguments = ClusterCalls.none()
-                    .put("shard", shard.value())
-                    .put("peer", leaving.get().id().toString());
-            calls.onLeader(shard, "peer.remove", arguments, deadline);
+            calls.onLeader(shard, "peer.remove", removalOf(shard, leaving.get()), deadline);
         } else {
             progress.accept("node " + node + " is no member of shard " + shard);
         }
         // also where it is no member (any more): a removal that was broken off before this goes on here
         noteMembers(shard, deadline);
-        forget(descriptorOf(leader), node, address);
+        forget(descriptorOf(leader), node, leaving.orElse(known).address());
+    }
+
+    /**
+     * Who is being let in, or given a vote, is in no list of members; but the leader confirms no removal until that has ended.
+     *
+     * @return the leader's status: with the peer as a member, or without it where that was confirmed
+     */
+    private JsonNode awaitInOrOut(ShardId shard, Peer peer, long deadline) {
+        return calls.eventually(deadline, "'peer.remove' on the leader of " + shard, () -> {
+            JsonNode leader = calls.findLeader(shard, List.of());
+            if (member(leader, peer.id().node()).isEmpty()) {
+                String address = leader.path("address").asText();
+                calls.call(address, "peer.remove", removalOf(shard, peer), ClusterCalls.remaining(deadline));
+            }
+            return leader;
+        });
+    }
+
+    private static ObjectNode removalOf(ShardId shard, Peer peer) {
+        return ClusterCalls.none()
+                .put("shard", shard.value())
+                .put("peer", peer.id().toString());
     }
 
     /** What speaks against a voter may pass: one that was just opened applies its log again, and hears of its leader soon. */
@@ -335,14 +356,12 @@ final class MemberChanges {
         });
     }
 
-    private Optional<String> addressOf(NodeId node, Optional<Peer> member, long deadline) {
-        if (member.isPresent()) {
-            return member.map(Peer::address);
-        }
+    private Optional<Peer> registered(NodeId node, long deadline) {
         JsonNode answer = calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), deadline);
         for (JsonNode known : answer.path("nodes")) {
-            if (PeerId.parse(known.path("peer").asText()).node().equals(node)) {
-                return Optional.of(known.path("address").asText());
+            PeerId id = PeerId.parse(known.path("peer").asText());
+            if (id.node().equals(node)) {
+                return Optional.of(new Peer(id, known.path("address").asText(), Role.VOTER));
             }
         }
         return Optional.empty();

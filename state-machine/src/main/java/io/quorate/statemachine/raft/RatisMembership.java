@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -49,6 +50,8 @@ final class RatisMembership implements Membership, Candidacy.Elections {
     private final Senders senders;
     private final Executor after;
     private final LeadershipTransfer transfer;
+    /** From before the first step of a promotion until after the second: between the two Ratis knows of no change. */
+    private final AtomicBoolean promoting = new AtomicBoolean();
 
     RatisMembership(ShardContext shard, RaftBatcher batcher, Executor after) {
         NodeContext node = shard.node();
@@ -66,7 +69,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
 
     @Override
     public CompletableFuture<Void> put(Peer peer, Duration timeout) {
-        return onSettled(now -> put(now, peer, timeout));
+        return onSettled(now -> promoting.get() ? busy() : put(now, peer, timeout));
     }
 
     /** The configuration is read before anything is decided by it, so that a change in between fails the comparison. */
@@ -110,23 +113,30 @@ final class RatisMembership implements Membership, Candidacy.Elections {
      * nobody whose log ends with that can ever lead: {@code LeaderStateImpl} (3.3.0) fails at its second sender to the same peer.
      */
     private CompletableFuture<Void> promote(RaftConfiguration now, Peer voter, Duration timeout) {
+        if (!promoting.compareAndSet(false, true)) {
+            return busy();
+        }
         long deadline = System.nanoTime() + timeout.toNanos();
-        return remove(now, voter.id(), timeout).thenCompose(out -> {
-            senders.expectBack(RaftView.toRaftPeer(voter).getId());
-            return put(voter, Duration.ofNanos(deadline - System.nanoTime()));
-        });
+        return CompletableFuture.completedFuture(now) // so that it ends also where the first step throws
+                .thenCompose(observing -> remove(observing, voter.id(), timeout))
+                .thenCompose(out -> letBackIn(voter, Duration.ofNanos(deadline - System.nanoTime())))
+                .whenComplete((in, failure) -> promoting.set(false));
+    }
+
+    private CompletableFuture<Void> letBackIn(Peer voter, Duration timeout) {
+        senders.expectBack(RaftView.toRaftPeer(voter).getId());
+        return onSettled(now -> put(now, voter, timeout));
     }
 
     @Override
     public CompletableFuture<Void> remove(PeerId peer, Duration timeout) {
-        return onSettled(now -> remove(now, peer, timeout));
+        return onSettled(now -> promoting.get() ? busy() : remove(now, peer, timeout));
     }
 
+    /** Ratis is asked also about who is no member: it alone knows whether somebody is being let in, and logs nothing for no change. */
     private CompletableFuture<Void> remove(RaftConfiguration now, PeerId peer, Duration timeout) {
         List<Peer> wanted = new ArrayList<>(view.peers());
-        if (!wanted.removeIf(member -> member.id().equals(peer))) {
-            return CompletableFuture.completedFuture(null);
-        }
+        wanted.removeIf(member -> member.id().equals(peer));
         return change(now, wanted, timeout);
     }
 
@@ -162,10 +172,13 @@ final class RatisMembership implements Membership, Candidacy.Elections {
             return Optional.of(notLeader());
         }
         if (!view.isConfigurationCommitted()) {
-            return Optional.of(new MembershipException(
-                    Fate.BUSY, "another change of members is under way; try again when it is done"));
+            return Optional.of(underWay());
         }
         return Optional.empty();
+    }
+
+    private static MembershipException underWay() {
+        return new MembershipException(Fate.BUSY, "another change of members is under way; try again when it is done");
     }
 
     private MembershipException notLeader() {
@@ -286,6 +299,10 @@ final class RatisMembership implements Membership, Candidacy.Elections {
                             ? CompletableFuture.completedFuture(null)
                             : CompletableFuture.failedFuture(failure);
                 });
+    }
+
+    private static <T> CompletableFuture<T> busy() {
+        return CompletableFuture.failedFuture(underWay());
     }
 
     private static <T> CompletableFuture<T> refuse(String why) {

@@ -61,6 +61,12 @@ class MemberChangesTest {
     /** Which nodes were asked to take it out. */
     private final List<String> removals = new ArrayList<>();
 
+    /** What the next changes of members come to, in order; later ones succeed. */
+    private final Queue<Runnable> outcomes = new ArrayDeque<>();
+
+    /** Which nodes were told to delete their replica. */
+    private final List<String> deletions = new ArrayList<>();
+
     /** What nodes say otherwise than that they are well, by their names. */
     private final Map<String, Consumer<ObjectNode>> troubles = new ConcurrentHashMap<>();
 
@@ -109,6 +115,11 @@ class MemberChangesTest {
             case "leader.transfer" -> transfers.remove().get();
             case "peer.remove" -> {
                 removals.add(node);
+                Optional.ofNullable(outcomes.poll()).ifPresent(Runnable::run);
+                yield DescriptorJson.object();
+            }
+            case "shard.close" -> {
+                deletions.add(node);
                 yield DescriptorJson.object();
             }
             case "peer.put" -> {
@@ -232,6 +243,36 @@ class MemberChangesTest {
         removeFirst();
         assertThat(heirs).singleElement().asString().contains("\"target\":\"n4.");
         assertThat(removals).containsExactly("n4");
+    }
+
+    /** It is no member until the leader is asked to take it out, and a voter from then on. */
+    private void removeThirdWhileItIsLetIn() {
+        Peer third = peers.remove(2);
+        ObjectNode list = DescriptorJson.object();
+        list.putArray("nodes").addObject().put("peer", third.id().toString()).put("address", third.address());
+        answers.put("nodes.list", list);
+        outcomes.add(() -> {
+            peers.add(third);
+            throw new AdminException(NodeOperations.CHANGING, "as told");
+        });
+        new MemberChanges(calls, PATIENCE, line -> {}).remove(SHARD, third.id().node());
+    }
+
+    @Test
+    void whoIsBeingLetInIsTakenOutAfterwards() {
+        removeThirdWhileItIsLetIn();
+        assertThat(removals).containsExactly("n1", "n1");
+        assertThat(deletions).containsExactly("n3");
+    }
+
+    @Test
+    void whoWasLetInMeanwhileAndLeadsHandsOverBeforeItLosesItsReplica() {
+        troubles.put("n1", replica -> replica.put("leads", peers.size() == 2));
+        troubles.put("n3", replica -> replica.put("leads", peers.size() == 3));
+        transferEndsWith("n3", "REFUSED");
+        assertThatThrownBy(this::removeThirdWhileItIsLetIn).hasMessage("as told");
+        assertThat(removals).containsExactly("n1");
+        assertThat(deletions).isEmpty();
     }
 
     @Test

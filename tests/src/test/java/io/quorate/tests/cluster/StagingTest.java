@@ -12,6 +12,8 @@ import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.MembershipException;
+import io.quorate.wal.log.MembershipException.Fate;
 import io.quorate.wal.log.WriteConcern;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,6 +56,12 @@ class StagingTest {
 
     private static void awaitApplied(HostedShard replica, Committed entry) {
         await().atMost(PATIENCE).until(() -> replica.status().applied().equals(entry.lsn()));
+    }
+
+    private static void assertFails(CompletableFuture<Void> change, Fate fate) {
+        assertThatThrownBy(change::join).cause().isInstanceOfSatisfying(MembershipException.class, e -> assertThat(
+                        e.fate())
+                .isEqualTo(fate));
     }
 
     @ParameterizedTest(name = "the observer has the joint configuration: {0}")
@@ -119,6 +127,34 @@ class StagingTest {
             assertThat(installs).hasValue(0);
             assertThatThrownBy(leader.membership().put(second.withRole(Role.OBSERVER), PATIENCE)::join)
                     .hasMessageContaining("remove it and add it again");
+        }
+    }
+
+    @Test
+    void whoIsBeingLetInOrGivenAVoteIsNotSaidToBeRemoved() {
+        try (Partition partition = new Partition();
+                InProcessCluster cluster =
+                        new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            HostedShard leader = cluster.leader(shard);
+            append(leader, "alone", WriteConcern.ALL, PATIENCE);
+            Peer second = letObserve(cluster, shard, "n2");
+            long out = leader.status().committedIndex() + 2;
+            partition.isolate(second.id().toString());
+
+            CompletableFuture<Void> promoted = leader.membership().put(second, PATIENCE);
+            do { // without a pause: one may come between its steps
+                assertFails(leader.membership().remove(second.id(), PATIENCE), Fate.BUSY);
+            } while (leader.status().committedIndex() < out && !promoted.isDone());
+            assertFails(leader.membership().remove(second.id(), PATIENCE), Fate.BUSY);
+            partition.heal();
+            promoted.join();
+            assertThat(leader.status().peers()).contains(second);
+
+            Peer neverStarted = cluster.define("n3");
+            leader.membership().remove(neverStarted.id(), PATIENCE).join();
+            leader.membership().put(neverStarted, PATIENCE);
+            assertFails(leader.membership().remove(neverStarted.id(), PATIENCE), Fate.BUSY);
         }
     }
 

@@ -16,7 +16,10 @@ public interface Membership {
      */
     CompletableFuture<Void> put(Peer peer, Duration timeout);
 
-    /** Removes a member; refused if it is the last voter. Completes when the new configuration is committed. */
+    /**
+     * Removes a member; refused if it is the last voter. Completes when a configuration without it is committed and no change is under way
+     * that could let it in.
+     */
     CompletableFuture<Void> remove(PeerId peer, Duration timeout);
 
     /** Hands leadership to a voter; completes when that one leads. */
