@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.topology.PeerId;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.MembershipException.Fate;
 import java.util.concurrent.CompletionException;
@@ -44,6 +45,15 @@ final class MembershipFailures {
             return passing(what, cause);
         }
         return indeterminate(what, cause);
+    }
+
+    /** Of the second step of a promotion. Whatever became of that, the first is committed: nothing may say that it was not begun. */
+    static MembershipException ofReturn(PeerId observer, Throwable failure) {
+        Throwable cause = unwrapped(failure);
+        return new MembershipException(
+                Fate.INDETERMINATE,
+                observer + " was taken out as an observer to come back as a voter, and then: " + cause.getMessage(),
+                cause);
     }
 
     /** Of a transfer of leadership. NotLeader is answered only before it begins. */

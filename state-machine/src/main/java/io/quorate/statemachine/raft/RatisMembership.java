@@ -125,7 +125,9 @@ final class RatisMembership implements Membership, Candidacy.Elections {
 
     private CompletableFuture<Void> letBackIn(Peer voter, Duration timeout) {
         senders.expectBack(RaftView.toRaftPeer(voter).getId());
-        return onSettled(now -> put(now, voter, timeout));
+        return onSettled(now -> put(now, voter, timeout))
+                .exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(MembershipFailures.ofReturn(voter.id(), failure)));
     }
 
     @Override

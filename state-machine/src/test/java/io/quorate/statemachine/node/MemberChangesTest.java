@@ -124,6 +124,7 @@ class MemberChangesTest {
             }
             case "peer.put" -> {
                 admissions.add("n3 at " + status("n3").at("/shards/0/appliedIndex"));
+                Optional.ofNullable(outcomes.poll()).ifPresent(Runnable::run);
                 peers.set(2, peers.get(2).withRole(Role.VOTER));
                 yield DescriptorJson.object();
             }
@@ -308,6 +309,16 @@ class MemberChangesTest {
 
         assertThat(refusals).containsExactly("QUORUM_WOULD_BE_LOST");
         assertThat(removals).containsExactly("n1");
+    }
+
+    @Test
+    void aPromotionThatWasNotConfirmedIsTriedAgain() {
+        peers.set(2, peers.get(2).withRole(Role.OBSERVER));
+        outcomes.add(() -> {
+            throw new AdminException("INDETERMINATE", "as told");
+        });
+        new MemberChanges(calls, PATIENCE, line -> {}).promote(SHARD, new NodeId("n3"));
+        assertThat(admissions).hasSize(2);
     }
 
     /** Whom the leader knows already counts at once. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
@@ -15,12 +16,14 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.MembershipException.Fate;
 import io.quorate.wal.log.WriteConcern;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -156,6 +159,36 @@ class StagingTest {
             leader.membership().put(neverStarted, PATIENCE);
             assertFails(leader.membership().remove(neverStarted.id(), PATIENCE), Fate.BUSY);
         }
+    }
+
+    @Test
+    void aPromotionThatIsGivenUpHalfWayIsNoRefusal() throws ReflectiveOperationException {
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
+            Peer first = cluster.define("n1");
+            Peer second = cluster.define("n2");
+            giveNewcomersUpAtOnce(cluster.start("n1"));
+            cluster.start("n2");
+            ShardDescriptor shard =
+                    cluster.openEverywhere("s1", Ledger.NAME, List.of(first, second.withRole(Role.OBSERVER)));
+            HostedShard leader = cluster.leader(shard);
+            append(leader, "observed", WriteConcern.ALL, PATIENCE);
+            cluster.stop("n2");
+
+            CompletableFuture<Void> promoted = leader.membership().put(second, PATIENCE);
+
+            assertThatThrownBy(promoted::join).hasMessageContaining("was given up");
+            assertFails(promoted, Fate.INDETERMINATE);
+            assertThat(leader.status().peers()).containsExactly(first);
+            leader.membership().remove(second.id(), PATIENCE).join(); // nothing is under way any more
+        }
+    }
+
+    /** In place of a minute, which is no setting; for shards that it comes to lead from now on. */
+    private static void giveNewcomersUpAtOnce(RatisShardHost host) throws ReflectiveOperationException {
+        Method server = RatisShardHost.class.getDeclaredMethod("server");
+        server.setAccessible(true);
+        ((RaftServer) server.invoke(host)).getProperties().set("raft.server.staging.timeout", "1ms");
     }
 
     private static ServerInterceptor counting(String method, AtomicInteger calls) {
