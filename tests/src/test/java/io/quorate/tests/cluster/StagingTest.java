@@ -22,8 +22,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -189,6 +192,46 @@ class StagingTest {
         Method server = RatisShardHost.class.getDeclaredMethod("server");
         server.setAccessible(true);
         ((RaftServer) server.invoke(host)).getProperties().set("raft.server.staging.timeout", "1ms");
+    }
+
+    @Test
+    void anIdleShardLetsInWhoseAnswerToItsLastEntryWasLost() {
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            HostedShard leader = cluster.leader(shard);
+            append(leader, "alone", WriteConcern.ALL, PATIENCE);
+            AtomicLong last = new AtomicLong(Long.MAX_VALUE);
+            AtomicInteger lost = new AtomicInteger();
+            cluster.intercept("n2", losingAnswersTo(last, lost));
+            Peer second = letObserve(cluster, shard, "n2");
+            last.set(leader.status().committedIndex() + 2); // the second of those by which the observer leaves
+
+            leader.membership().put(second, PATIENCE).join();
+
+            assertThat(lost).hasPositiveValue();
+            assertThat(leader.status().peers()).contains(second);
+        }
+    }
+
+    private static ServerInterceptor losingAnswersTo(AtomicLong index, AtomicInteger lost) {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                ServerCall<Q, A> losing = new SimpleForwardingServerCall<>(call) {
+                    @Override
+                    public void sendMessage(A answer) {
+                        if (answer instanceof AppendEntriesReplyProto reply && reply.getMatchIndex() == index.get()) {
+                            lost.incrementAndGet();
+                        } else {
+                            super.sendMessage(answer);
+                        }
+                    }
+                };
+                return next.startCall(losing, headers);
+            }
+        };
     }
 
     private static ServerInterceptor counting(String method, AtomicInteger calls) {
