@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -29,6 +30,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -174,6 +176,44 @@ class SegmentedLogTest {
                 log.append(record("entry"), 1, time, Durability.NONE);
             }
             assertThat(log.sealed()).extracting(SealedSegment.Range::last).containsExactly(new Lsn(2));
+        }
+    }
+
+    @Test
+    void theFirstEntryOfATimeIsFoundThoughItsEqualsReachOverPointsOfTheIndexAndOverSegments() throws IOException {
+        LogLimits large = new LogLimits(1 << 20, Duration.ofHours(1), Duration.ofMillis(1));
+        List<LogEntry> entries = new ArrayList<>();
+        for (int time = 2; entries.size() < 2_700; time += 2) {
+            int equals = time % 3 == 0 ? 3 * SegmentContents.POINT_EVERY_BYTES / 1000 : time;
+            for (int i = 0; i < equals; i++) {
+                entries.add(new LogEntry(new Lsn(entries.size() + 1), 1, time, record("x".repeat(1000))));
+            }
+        }
+        try (SegmentedLog log = SegmentedLog.open(Directory.onDisk(directory), LogLife.IDENTITY, large)) {
+            log.append(entries, Durability.SYNC);
+            assertThat(log.sealed()).hasSize(2);
+            assertFoundByTime(log, entries, 0);
+        }
+        Path first = directory.resolve(SegmentFormat.nameOf(1));
+        byte[] damaged = Files.readAllBytes(first);
+        damaged[SegmentFormat.ENTRIES + 500] ^= 1;
+        Files.write(first, damaged);
+
+        try (SegmentedLog again = SegmentedLog.open(Directory.onDisk(directory), LogLife.IDENTITY, large)) {
+            assertThatThrownBy(() -> again.firstAt(0)).isInstanceOf(SegmentDamagedException.class);
+            assertFoundByTime(again, entries, 7); // behind the second point: what lies before is not read
+        }
+    }
+
+    private static void assertFoundByTime(SegmentedLog log, List<LogEntry> entries, long from) throws IOException {
+        long end = entries.get(entries.size() - 1).timestampMillis();
+        for (long time : LongStream.rangeClosed(from, end + 1).toArray()) {
+            assertThat(log.firstAt(time))
+                    .as("time %d", time)
+                    .isEqualTo(entries.stream()
+                            .filter(entry -> entry.timestampMillis() >= time)
+                            .map(LogEntry::lsn)
+                            .findFirst());
         }
     }
 
