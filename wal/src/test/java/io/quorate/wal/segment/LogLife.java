@@ -46,8 +46,10 @@ final class LogLife {
         this.random = random;
     }
 
+    /** Without syncs in the background: they would come at no step that a seed could repeat. */
     void open() throws IOException {
-        log = SegmentedLog.open(disk, IDENTITY, SMALL);
+        log = SegmentedLog.open(disk, IDENTITY, SMALL, new Lsn(1), neverSynced -> {});
+        assertThat(log.durable()).isEqualTo(log.last());
     }
 
     void use(int steps) throws IOException {
@@ -88,16 +90,16 @@ final class LogLife {
     }
 
     private void append() throws IOException {
-        Durability durability = random.nextInt(3) == 0
-                ? Durability.NONE
-                : random.nextBoolean() ? Durability.GROUP_COMMIT : Durability.SYNC;
+        Durability durability = Durability.values()[random.nextInt(Durability.values().length)];
         LogRecord record = LogRecord.sessionless(EntryKind.USER, payload());
         history.add(new LogEntry(new Lsn(history.size() + 1), epoch, time, record));
         Lsn lsn = log.append(record, epoch, time, durability);
         assertThat(lsn.value()).isEqualTo(history.size());
         if (durability != Durability.NONE) {
-            durable = lsn.value();
+            assertThat(log.last()).as("written, and so there after a kill").isEqualTo(lsn);
         }
+        boolean waited = durability == Durability.GROUP_COMMIT || durability == Durability.SYNC;
+        durable = waited ? lsn.value() : Math.max(durable, log.durable().value());
     }
 
     /** Often with zeros in it, which look like what was never written. */
@@ -160,7 +162,6 @@ final class LogLife {
         long last = log.last().value();
         assertThat(first).as("first entry").isLessThanOrEqualTo(needed);
         assertThat(last).as("last entry").isBetween(durable, (long) history.size());
-        assertThat(log.durable()).isEqualTo(log.last());
         assertThat(log.checkpoint().value()).isIn(checkpoint, checkpointBegun);
         checkpoint = log.checkpoint().value();
         forgetBehind(last);
