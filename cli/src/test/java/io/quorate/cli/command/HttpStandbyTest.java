@@ -30,11 +30,23 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standby that is reached over HTTP, by whoever has its key. */
 class HttpStandbyTest {
+    private static final Pattern LABEL = Pattern.compile("(?<=[{,])\\w+=\"[^\"]*\"");
+    /** Numbers are bounds of buckets and quantiles only, so no LSN is among them. */
+    private static final Pattern BOUNDED_LABEL = Pattern.compile(String.join(
+            "|",
+            "shard=\"\\D+\"",
+            "slot=\"standby\"",
+            "(peer|follower)=\"n1\\.\\p{XDigit}+\"", // with its incarnation
+            "(reason|service|method|area|pool|gc|state)=\"(G1)?\\D+\"",
+            "(le|quantile)=\"(\\+Inf|\\d+\\.[\\dE-]+)\""));
+
     @TempDir
     private Path directory;
 
@@ -78,14 +90,34 @@ class HttpStandbyTest {
                 .sum();
     }
 
-    private void assertMetrics(TwoClusters two, NarrowProxy proxy) throws Exception {
-        double came = proxy.payloadBytes();
-        String page = HttpClient.newHttpClient()
+    private String metricsPage() throws Exception {
+        return HttpClient.newHttpClient()
                 .send(
                         HttpRequest.newBuilder(URI.create("http://" + primary + "/metrics"))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString())
                 .body();
+    }
+
+    /** A label that is added must be one of few values, and be named here. */
+    private static void assertLabelsAreBounded(String page) {
+        assertThat(LABEL.matcher(page).results().map(MatchResult::group).distinct())
+                .contains("shard=\"orders\"", "slot=\"standby\"")
+                .allMatch(BOUNDED_LABEL.asMatchPredicate());
+    }
+
+    private static void assertLatenciesAreHistograms(String page) {
+        for (String name : List.of("batch_answer", "apply", "standby_answer", "slot_fsync")) {
+            assertThat(page).contains("# TYPE quorate_" + name + "_seconds histogram");
+            assertThat(metric(page, name + "_seconds_bucket"))
+                    .as("%s, also in buckets that have a bound", name)
+                    .isGreaterThan(metric(page, name + "_seconds_count"));
+        }
+    }
+
+    private void assertMetrics(TwoClusters two, NarrowProxy proxy) throws Exception {
+        double came = proxy.payloadBytes();
+        String page = metricsPage();
         JsonNode slot = slot(two);
         assertThat(metric(page, "slot_lag_entries"))
                 .isPositive()
@@ -125,6 +157,9 @@ class HttpStandbyTest {
                         .isGreaterThanOrEqualTo(put);
                 two.awaitSentBy(two.a);
                 await().atMost(PATIENCE).untilAsserted(() -> assertMetrics(two, proxy));
+                String page = metricsPage();
+                assertLabelsAreBounded(page);
+                assertLatenciesAreHistograms(page);
             }
 
             ShipSeal seal = new ShipSeal(KEY, InstantSource.system());
