@@ -132,15 +132,25 @@ class BenchRunTest {
     }
 
     @Test
-    void anOpenLoopAppendsAtItsRate() throws Exception {
-        CommandRun run = run(SHORT, "bench", "append", "--json", "--clients", "100", "--mode", "open", "--rate", "200");
+    void anOpenLoopAppendsAtItsRateAndEachNodeKeepsTheEntriesForASlot() throws Exception {
+        CommandRun run =
+                run(SHORT, "bench append --json --clients 100 --mode open --rate 200 --slot --keep".split(" "));
         JsonNode report = json(run.out());
         assertThat(report.path("mode").asText()).isEqualTo("open");
         assertThat(report.path("errors").asLong(-1))
                 .as("%s", report.path("errorsByKind"))
                 .isZero();
         assertThat(report.path("appendsPerSecond").asDouble()).isBetween(1.0, 400.0);
-        assertThatNothingIsLeftBut();
+        assertThat(report.at("/settings/slot").asText()).isEqualTo("unread");
+        String kept = "bench-quorate-1-" + ProcessHandle.current().pid();
+        assertThatNothingIsLeftBut(kept);
+        for (String node : List.of("n1", "n2", "n3")) {
+            try (Stream<Path> files = Files.walk(directory.resolve(kept).resolve(node + "-data/committed"))) {
+                assertThat(files.mapToLong(file -> file.toFile().length()).max().orElseThrow())
+                        .as("a segment of %s with entries", node)
+                        .isGreaterThan(8 << 10);
+            }
+        }
     }
 
     @Test

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -236,6 +237,21 @@ class SubscriptionTest {
         assertThat(a.confirmed()).isEqualTo(confirmed);
     }
 
+    private static void assertAnyPredicateIsAFilterAndWhatItDropsIsConfirmedToo(Side a) {
+        Predicate<LogEntry> urgent = entry -> KvCommand.decode(entry.payload()) instanceof KvCommand.Put put
+                && put.value().utf8().equals("urgent");
+        List<Lsn> puts = Stream.of("urgent", "later", "urgent", "later")
+                .map(value -> a.put("task", value))
+                .toList();
+        List<LogEntry> given = new ArrayList<>();
+        Subscription subscription =
+                new Subscription(a.admin, SHARD, SLOT, urgent, (entries, upTo) -> given.addAll(entries));
+
+        deliverUntil(subscription, () -> a.confirmed() >= puts.get(3).value());
+
+        assertThat(given).extracting(LogEntry::lsn).containsExactly(puts.get(0), puts.get(2));
+    }
+
     @Test
     void whoStoresNoPositionIsGivenWhatItsFilterWantsAtLeastOnce() throws IOException {
         try (Side a = new Side("a")) {
@@ -252,6 +268,7 @@ class SubscriptionTest {
             a.deliver(filter, subscriber, a.put("eu/2", "v"));
 
             assertThat(given).extracting(LogEntry::lsn).containsExactly(wanted, wanted);
+            assertAnyPredicateIsAFilterAndWhatItDropsIsConfirmedToo(a);
             assertAConfirmationCallsForNoOtherThoughEveryPositionIsStored(a);
         }
     }
