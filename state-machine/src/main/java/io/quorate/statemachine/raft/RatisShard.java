@@ -282,6 +282,7 @@ final class RatisShard implements HostedShard, GroupEvents {
     /** This replica leads and has applied what earlier leaders committed. */
     @Override
     public void leaderReady() {
+        system.leaderReady();
         appends.leaderReady();
     }
 
@@ -302,6 +303,7 @@ final class RatisShard implements HostedShard, GroupEvents {
 
     @Override
     public void leaderLost() {
+        system.leaderLost();
         appends.leaderLost();
         view.leader().map(Peer::address).ifPresent(shared.nodes()::watch);
     }

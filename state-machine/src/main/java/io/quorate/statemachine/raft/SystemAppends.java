@@ -11,10 +11,20 @@ import java.util.concurrent.CompletableFuture;
 final class SystemAppends {
     private final AppliedState state;
     private final ShardAppends appends;
+    /** Whether this replica leads and has applied what earlier leaders committed: before that its feature level may be an old one. */
+    private volatile boolean current;
 
     SystemAppends(AppliedState state, ShardAppends appends) {
         this.state = state;
         this.appends = appends;
+    }
+
+    void leaderReady() {
+        current = true;
+    }
+
+    void leaderLost() {
+        current = false;
     }
 
     /**
@@ -24,7 +34,12 @@ final class SystemAppends {
      * @param what it changes, in the plural
      */
     CompletableFuture<AppendOutcome> append(LogRecord record, int featureLevel, String what, Duration timeout) {
+        boolean known = current; // first: the level may be raised meanwhile
         int level = state.facts().versions().featureLevel();
+        if (level < featureLevel && !known) {
+            return CompletableFuture.completedFuture(
+                    new Rejected(RejectReason.NOT_LEADER, "this replica does not lead, or only begins to"));
+        }
         return level < featureLevel
                 ? CompletableFuture.completedFuture(new Rejected(
                         RejectReason.INVALID,

@@ -1,0 +1,72 @@
+package io.quorate.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.slot.SlotCommand;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A replica that is elected before it has applied its log again. */
+class ReplayingLeaderTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    Path directory;
+
+    private volatile CompletableFuture<Void> mayApply = CompletableFuture.completedFuture(null);
+
+    private static AppendOutcome createSlot(HostedShard leader) {
+        return leader.changeSlot(SlotCommand.of(SlotCommand.Operation.CREATE, "reader"), PATIENCE)
+                .join();
+    }
+
+    private static boolean isRejected(AppendOutcome outcome, RejectReason reason) {
+        return outcome instanceof Rejected rejected && rejected.reason() == reason;
+    }
+
+    @Test
+    void aChangeOfASlotIsNotRefusedForGoodByAFeatureLevelThatTheLogHasLeftBehind() {
+        try (InProcessCluster cluster = new InProcessCluster(
+                directory, List.of(() -> new Ledger(entry -> mayApply.join())), UnaryOperator.identity())) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            HostedShard before = cluster.leader(shard);
+            before.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8("first")), WriteConcern.MAJORITY, PATIENCE)
+                    .join();
+            await("a level that is too low indeed")
+                    .atMost(PATIENCE)
+                    .until(() -> isRejected(createSlot(before), RejectReason.INVALID));
+            before.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE)
+                    .join();
+            cluster.stop("n1");
+            mayApply = new CompletableFuture<>();
+            try {
+                cluster.start("n1");
+                HostedShard replaying = cluster.leader(shard);
+
+                assertThat(replaying.status().versions().featureLevel()).isOne();
+                assertThat(createSlot(replaying)).matches(outcome -> isRejected(outcome, RejectReason.NOT_LEADER));
+            } finally {
+                mayApply.complete(null);
+            }
+            await().atMost(PATIENCE).until(() -> createSlot(cluster.leader(shard)) instanceof Committed);
+        }
+    }
+}
