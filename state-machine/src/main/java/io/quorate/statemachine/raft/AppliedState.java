@@ -133,6 +133,7 @@ final class AppliedState {
                         + position.index() + ", not at the index of its name");
             }
             reader.copying(replica.standing().copying());
+            reader.skippedUpTo(replica.lastSkipped());
             unusable(); // before anybody reads
         } finally {
             use.endReplacing();
@@ -178,6 +179,7 @@ final class AppliedState {
         }
         synchronized (applying) {
             outcomes = replica.apply(term, index, batch);
+            reader.skippedUpTo(replica.lastSkipped());
         }
         clusterTimeMillis = replica.position().clusterTimeMillis();
         if (isCopy) {

@@ -31,6 +31,8 @@ final class StateReader {
     private volatile Optional<String> unreadable = Optional.empty();
     /** True from before the store has a part of a primary's state until it has all. */
     private volatile boolean copying;
+    /** Raised before the store has that entry. Spares readers of the log a scan for each slice, which seeks in every memtable and new table. */
+    private volatile Lsn lastSkipped = Lsn.ZERO;
 
     /** @param store null while it is closed; only asked for in a use of it */
     StateReader(Application application, SharedUse use, Supplier<StateStore> store, Supplier<Standing> standing) {
@@ -47,6 +49,10 @@ final class StateReader {
 
     void copying(boolean now) {
         copying = now;
+    }
+
+    void skippedUpTo(Lsn last) {
+        lastSkipped = last;
     }
 
     /** Of the store that is about to be closed. */
@@ -106,7 +112,9 @@ final class StateReader {
     Set<Lsn> skipped(Lsn first, Lsn last) {
         StateStore open = enter();
         try {
-            return StoredSkips.between(open.view(Keyspace.SYSTEM), first, last);
+            return first.compareTo(lastSkipped) > 0
+                    ? Set.of()
+                    : StoredSkips.between(open.view(Keyspace.SYSTEM), first, last);
         } finally {
             use.exit();
         }

@@ -57,6 +57,7 @@ public final class ReplicaStateMachine {
     private StateBatch batch;
     private BatchTransaction transaction;
     private Position position;
+    private Lsn lastSkipped;
 
     /** Continues from the position of the store, for a log that begins with {@link LogVersions#FIRST}. */
     public ReplicaStateMachine(StateStore store, Application application, SessionLimits limits) {
@@ -89,6 +90,7 @@ public final class ReplicaStateMachine {
 
     private void load() {
         position = store.position();
+        lastSkipped = StoredSkips.last(store);
         system = StoredSystem.load(store, application, beginning);
         // while a state is being copied its rows may be there in part
         sessions = system.followed().isCopying() ? new WriterSessions(limits) : StoredSessions.load(store, limits);
@@ -249,6 +251,7 @@ public final class ReplicaStateMachine {
     private ApplyResult applyEntry(LogEntry entry) {
         if (sequencer.isSkippedByPrimary(entry.lsn()) || verdicts.isSkipped(entry)) {
             StoredSkips.add(entry, batch);
+            lastSkipped = entry.lsn();
             return ApplyResult.SKIPPED;
         }
         transaction.savepoint();
@@ -272,6 +275,11 @@ public final class ReplicaStateMachine {
     /** True if the state holds that an entry was skipped, in the store or at the next {@link #commit}. */
     public boolean wasSkipped(Lsn lsn) {
         return StoredSkips.contains(store, batch, lsn);
+    }
+
+    /** No entry behind this one was skipped, up to the last batch applied. */
+    public Lsn lastSkipped() {
+        return lastSkipped;
     }
 
     /** Notes a consensus entry that carries no batch, so that the position does not lag behind it. */

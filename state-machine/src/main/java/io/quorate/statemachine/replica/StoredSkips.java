@@ -35,6 +35,13 @@ public final class StoredSkips {
         return skipped;
     }
 
+    /** The last entry that was skipped; zero if none was. */
+    static Lsn last(StateStore store) {
+        return between(store.view(Keyspace.SYSTEM), Lsn.ZERO, store.position().lsn()).stream()
+                .max(Lsn::compareTo)
+                .orElse(Lsn.ZERO);
+    }
+
     static void add(LogEntry entry, StateBatch batch) {
         byte[] checksum =
                 ByteBuffer.allocate(Integer.BYTES).putInt(entry.checksum()).array();
