@@ -46,7 +46,8 @@ final class GrpcStandbyLink extends ClientCall.Listener<WireMessage> implements 
                 return CompletableFuture.failedFuture(lost.get());
             }
             waiting.add(answer);
-            call.sendMessage(WireMessage.of(request.encode()));
+            call.sendMessage(
+                    WireMessage.of(List.of(request.head(), request.record().encoded())));
         }
         return answer;
     }

@@ -50,9 +50,18 @@ public record ShipRequest(ShardId shard, long epoch, long token, Lsn current, Lo
 
     /** The form that {@link #decode} reads. */
     public Bytes encode() {
+        Bytes head = head();
+        byte[] bytes = new byte[head.length() + record.length()];
+        head.copyTo(bytes, 0);
+        record.encoded().copyTo(bytes, head.length());
+        return Bytes.wrap(bytes);
+    }
+
+    /** What of that stands before the record, for a transport that need not copy the two together. */
+    public Bytes head() {
         Bytes name = Bytes.utf8(shard.value());
         int version = epoch == 0 ? WITHOUT_EPOCH : VERSION;
-        ByteBuffer out = ByteBuffer.allocate(nameAt(version) + name.length() + record.length());
+        ByteBuffer out = ByteBuffer.allocate(nameAt(version) + name.length());
         out.put((byte) version)
                 .put((byte) name.length())
                 .put((byte) (farewell ? FAREWELL : 0))
@@ -62,7 +71,7 @@ public record ShipRequest(ShardId shard, long epoch, long token, Lsn current, Lo
         if (version == VERSION) {
             out.putLong(epoch);
         }
-        out.put(name.buffer()).put(record.encoded().buffer());
+        out.put(name.buffer());
         return Bytes.wrap(out.array());
     }
 
