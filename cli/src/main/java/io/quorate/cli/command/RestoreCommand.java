@@ -2,7 +2,9 @@ package io.quorate.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.node.ShardRestore;
+import io.quorate.statemachine.node.ShardRestore.Restored;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.archive.Archive;
@@ -11,10 +13,8 @@ import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -83,10 +83,8 @@ final class RestoreCommand extends OnOneShard implements Runnable {
 
     @Override
     public void run() {
-        Optional<TlsFiles> tls = cluster().tls();
         Archive from = archive.open(place);
         ArchiveRestore.Until until = reachable(from.manifest());
-        String application = from.manifest().application();
         boolean exists = cluster().admin(output()::progress, this::exists);
         if (exists && !resume) {
             throw new CommandFailure(
@@ -95,13 +93,19 @@ final class RestoreCommand extends OnOneShard implements Runnable {
                             + " exists: choose another name, or remove it; --resume goes on with one that an earlier restore left"
                             + " incomplete");
         }
-        cluster().admin(output()::progress, admin -> admin.createStandby(shard(), application, nodes, replicas));
-        List<String> addresses = cluster().admin(output()::progress, this::addresses);
-        Lsn last = send(from, until, addresses, tls);
-        JsonNode answer = cluster().admin(output()::progress, admin -> admin.promoteRestored(shard()));
+        Restored done = cluster()
+                .admin(
+                        output()::progress,
+                        admin -> restore(new ShardRestore(admin, from, until, progress(from, until))));
         output().print(
-                        Map.of("shard", shard().value(), "restored", last.value(), "lsn", answer.path("lsn")),
-                        "shard " + shard() + " is restored up to entry " + last + ", and takes writes");
+                        Map.of(
+                                "shard",
+                                shard().value(),
+                                "restored",
+                                done.last().value(),
+                                "lsn",
+                                done.first().value()),
+                        "shard " + shard() + " is restored up to entry " + done.last() + ", and takes writes");
     }
 
     private ArchiveRestore.Until reachable(ArchiveManifest manifest) {
@@ -134,26 +138,23 @@ final class RestoreCommand extends OnOneShard implements Runnable {
         return false;
     }
 
-    private List<String> addresses(ClusterAdmin admin) {
-        List<String> addresses = new ArrayList<>();
-        admin.leader(shard())
-                .path("peers")
-                .forEach(peer -> addresses.add(peer.path("address").asText()));
-        return addresses;
-    }
-
-    private Lsn send(Archive from, ArchiveRestore.Until until, List<String> addresses, Optional<TlsFiles> tls) {
+    private ArchiveRestore.Progress progress(Archive from, ArchiveRestore.Until until) {
         long end = Math.min(until.lsn().value(), from.manifest().end().value());
         long[] told = {System.nanoTime()};
-        ArchiveRestore restore = new ArchiveRestore(from, tls, (applied, bytes) -> {
+        return (applied, bytes) -> {
             if (System.nanoTime() - told[0] > Duration.ofSeconds(1).toNanos()) {
                 told[0] = System.nanoTime();
                 output().progress(bytes / 1_000_000 + " MB sent, restored up to entry " + applied + " of " + end);
             }
-        });
+        };
+    }
+
+    private Restored restore(ShardRestore restore) {
+        JsonNode reserved = restore.reserve(shard(), nodes, replicas);
         try {
-            return restore.send(shard(), addresses, until);
-        } catch (IOException e) {
+            restore.load(reserved);
+            return restore.open(reserved);
+        } catch (IOException | AdminException e) {
             throw new CommandFailure(
                     ExitCode.FAILED,
                     e.getMessage() + "; shard " + shard()

@@ -389,6 +389,14 @@ public final class ClusterAdmin implements AutoCloseable {
         return Bytes.wrap(Base64.getDecoder().decode(answer.path("answer").asText()));
     }
 
+    ClusterCalls calls() {
+        return calls;
+    }
+
+    Optional<TlsFiles> tls() {
+        return tls;
+    }
+
     @Override
     public void close() {
         calls.close();

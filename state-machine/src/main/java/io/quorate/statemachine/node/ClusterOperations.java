@@ -54,7 +54,7 @@ final class ClusterOperations {
         return record.write();
     }
 
-    /** Creates a shard: {@code {shard, application, standby?, nodes?, replicas?}}. Repeating it for one that exists answers with it. */
+    /** Creates a shard: {@code {shard, application, standby?, preloaded?, nodes?, replicas?}}. Repeating it for one that exists answers with it. */
     JsonNode createShard(JsonNode arguments) {
         ShardId shard = DescriptorJson.parse(() -> new ShardId(DescriptorJson.text(arguments, "shard")));
         String application = DescriptorJson.text(arguments, "application");
@@ -72,7 +72,8 @@ final class ClusterOperations {
                 known.map(record -> record.descriptor().generation().next()).orElse(Generation.FIRST);
         ShardDescriptor descriptor = DescriptorJson.parse(() -> new ShardDescriptor(
                 cluster, shard, generation, application, applyVersion, standby, members(shard, arguments)));
-        ShardRecord record = new ShardRecord(descriptor, ShardRecord.State.CREATING, Set.of());
+        ShardRecord empty = new ShardRecord(descriptor, ShardRecord.State.CREATING, Set.of());
+        ShardRecord record = arguments.path("preloaded").asBoolean() ? empty.on(ShardRecord.AWAITED) : empty;
         changeWith(descriptor.peers(), record.key(), before, record.write());
         return record.write();
     }

@@ -111,6 +111,9 @@ final class NodeOperations implements AdminHandler {
         changes.put("shards.remove", arguments -> cluster().removeShard(arguments));
         changes.put("shards.members", arguments -> cluster().noteMembers(arguments));
         changes.put("shards.touch", arguments -> cluster().touchShard(arguments));
+        changes.put("shards.choose", arguments -> PreloadOperations.choose(new MetadataShard(metadata()), arguments));
+        changes.put("preload.begin", arguments -> PreloadOperations.begin(shardsOfMeant(arguments), arguments));
+        changes.put("preload.seal", arguments -> PreloadOperations.seal(shardsOfMeant(arguments), arguments));
         changes.put("shard.open", this::openShard);
         changes.put("shard.lead", this::leadShard);
         changes.put("shard.close", this::closeShard);
@@ -284,13 +287,13 @@ final class NodeOperations implements AdminHandler {
                 .put("answer", Base64.getEncoder().encodeToString(result.value().toArray()));
     }
 
-    /** A descriptor with {@code found}, and with {@code peer?}: whom it is meant for. */
+    /** A descriptor with {@code found} and {@code firstState?}, and with {@code peer?}: whom it is meant for. */
     private JsonNode openShard(JsonNode arguments) {
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
         checkMeant(arguments);
         try {
             if (arguments.path("found").asBoolean()) {
-                shards().found(descriptor);
+                shards().found(descriptor, ShardRecord.firstStateIn(arguments));
             } else {
                 shards().join(descriptor);
             }
@@ -308,7 +311,6 @@ final class NodeOperations implements AdminHandler {
         return DescriptorJson.object().put("campaigns", descriptor.shard().value());
     }
 
-    /** Unless it takes part as the member that it is: a leader whose group is closed hands nothing over. */
     /** A descriptor: a later life of the shard stays. */
     private JsonNode closeShard(JsonNode arguments) {
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);

@@ -242,7 +242,7 @@ public final class QuorateNode implements AutoCloseable {
     private GrpcServices.Customizer services(ClusterId cluster, RatisShardHost shards) {
         ServedNode self = new ServedNode(cluster, identity().peer());
         ClientService clients = new ClientService(self, shards, ShardLocator.neighbours(shards), StreamLimits.DEFAULT);
-        return new QuorateServices(clients, new ShipService(shards), new ChunkService(self, chunks), operations);
+        return new QuorateServices(clients, standbysOf(shards), new ChunkService(self, chunks), operations);
     }
 
     /** Becomes part of a cluster: durably first, then in this process. A repetition is a no-op. */
@@ -305,7 +305,11 @@ public final class QuorateNode implements AutoCloseable {
 
     /** Takes what primaries send to standbys here; empty while there are no shards. */
     public Optional<ShipService> standbys() {
-        return host().map(ShipService::new);
+        return host().map(QuorateNode::standbysOf);
+    }
+
+    private static ShipService standbysOf(RatisShardHost shards) {
+        return new ShipService(shards, shards.preloads()::take);
     }
 
     private Collection<HostedShard> shards() {

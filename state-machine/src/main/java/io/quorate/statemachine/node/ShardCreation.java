@@ -24,13 +24,7 @@ final class ShardCreation {
     /** As {@link ClusterAdmin#createShard}. */
     JsonNode create(ShardId shard, String application, boolean standby, List<NodeId> nodes, int replicas) {
         long deadline = calls.deadline();
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("application", application)
-                .put("standby", standby)
-                .put("replicas", replicas);
-        arguments.putArray("nodes");
-        nodes.forEach(node -> arguments.withArray("/nodes").add(node.value()));
+        ObjectNode arguments = arguments(shard, application, standby, nodes, replicas);
         JsonNode created = calls.onLeader(MetadataShard.ID, "shards.create", arguments, deadline);
         boolean exists = created.path("state").asText().equals(ShardRecord.State.ACTIVE.name());
         progress.accept("shard " + shard + (exists ? " exists already" : " is being created"));
@@ -41,6 +35,18 @@ final class ShardCreation {
             beginAtNewestVersion(shard);
         }
         return created;
+    }
+
+    /** Of {@code shards.create}. */
+    static ObjectNode arguments(ShardId shard, String application, boolean standby, List<NodeId> nodes, int replicas) {
+        ObjectNode arguments = ClusterCalls.none()
+                .put("shard", shard.value())
+                .put("application", application)
+                .put("standby", standby)
+                .put("replicas", replicas);
+        arguments.putArray("nodes");
+        nodes.forEach(node -> arguments.withArray("/nodes").add(node.value()));
+        return arguments;
     }
 
     /** The log begins with the oldest version that its members may have; where all answer, it goes on with the newest. */

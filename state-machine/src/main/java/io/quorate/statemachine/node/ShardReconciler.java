@@ -56,7 +56,7 @@ final class ShardReconciler {
         List<Callable<Void>> steps = new ArrayList<>();
         for (ObjectNode document : metadata.list(ShardRecord.PREFIX).values()) {
             ShardRecord record = ShardRecord.read(document);
-            if (record.state() != ShardRecord.State.REMOVED && !isComplete(record)) {
+            if (record.state() != ShardRecord.State.REMOVED && !record.awaitsState() && !isComplete(record)) {
                 steps.add(() -> {
                     tryToAdvance(metadata, record, document);
                     return null;
@@ -213,6 +213,7 @@ final class ShardReconciler {
                 boolean found = record.state() == ShardRecord.State.CREATING;
                 ObjectNode arguments = DescriptorJson.opening(record.descriptor(), found)
                         .put("peer", peer.id().toString());
+                record.firstState().ifPresent(state -> arguments.put(PreloadOperations.FIRST_STATE, state));
                 call(peer.address(), "shard.open", arguments);
                 return found || hasHeardOfALeader(record, peer);
             }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -7,6 +8,7 @@ import io.quorate.topology.ShardDescriptor;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,8 +21,12 @@ import java.util.stream.Collectors;
  * @param state how far it has come
  * @param done nodes that have done the step at hand: opened it, or removed it
  * @param split whether others took its keys over by a route, so that it must never take writes again, nor another shard its name
+ * @param firstState fingerprint of the state that it is founded on, {@link #AWAITED} while its members make that; empty if it begins with nothing
  */
-record ShardRecord(ShardDescriptor descriptor, State state, Set<NodeId> done, boolean split) {
+record ShardRecord(
+        ShardDescriptor descriptor, State state, Set<NodeId> done, boolean split, Optional<String> firstState) {
+    static final String AWAITED = "awaited";
+
     /** Life of a shard in the metadata. */
     enum State {
         CREATING,
@@ -35,7 +41,7 @@ record ShardRecord(ShardDescriptor descriptor, State state, Set<NodeId> done, bo
     }
 
     ShardRecord(ShardDescriptor descriptor, State state, Set<NodeId> done) {
-        this(descriptor, state, done, false);
+        this(descriptor, state, done, false, Optional.empty());
     }
 
     static final String PREFIX = "shard/";
@@ -49,12 +55,22 @@ record ShardRecord(ShardDescriptor descriptor, State state, Set<NodeId> done, bo
     }
 
     ShardRecord with(State newState, Set<NodeId> newDone) {
-        return new ShardRecord(descriptor, newState, newDone, split);
+        return new ShardRecord(descriptor, newState, newDone, split, firstState);
     }
 
     /** The same, whose keys others have. */
     ShardRecord asSplit() {
-        return new ShardRecord(descriptor, state, done, true);
+        return new ShardRecord(descriptor, state, done, true, firstState);
+    }
+
+    /** The same, to be founded on a state. */
+    ShardRecord on(String fingerprint) {
+        return new ShardRecord(descriptor, state, done, split, Optional.of(fingerprint));
+    }
+
+    /** Whether it is not to be founded yet. */
+    boolean awaitsState() {
+        return state == State.CREATING && firstState.equals(Optional.of(AWAITED));
     }
 
     /**
@@ -72,7 +88,7 @@ record ShardRecord(ShardDescriptor descriptor, State state, Set<NodeId> done, bo
             Set<NodeId> known = nodes();
             now.keySet().stream().filter(node -> !known.contains(node)).forEach(newDone::add);
         }
-        return new ShardRecord(descriptor.withPeers(List.copyOf(now.values())), state, newDone, split);
+        return new ShardRecord(descriptor.withPeers(List.copyOf(now.values())), state, newDone, split, firstState);
     }
 
     private Set<NodeId> nodes() {
@@ -99,6 +115,7 @@ record ShardRecord(ShardDescriptor descriptor, State state, Set<NodeId> done, bo
         if (split) {
             node.put("split", true);
         }
+        firstState.ifPresent(fingerprint -> node.put(PreloadOperations.FIRST_STATE, fingerprint));
         node.set("descriptor", DescriptorJson.write(descriptor));
         return node;
     }
@@ -111,7 +128,12 @@ record ShardRecord(ShardDescriptor descriptor, State state, Set<NodeId> done, bo
                     DescriptorJson.readDescriptor(node.path("descriptor")),
                     State.valueOf(DescriptorJson.text(node, "state")),
                     done,
-                    node.path("split").asBoolean());
+                    node.path("split").asBoolean(),
+                    firstStateIn(node));
         });
+    }
+
+    static Optional<String> firstStateIn(JsonNode node) {
+        return Optional.ofNullable(node.path(PreloadOperations.FIRST_STATE).textValue());
     }
 }

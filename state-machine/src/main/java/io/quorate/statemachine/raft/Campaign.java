@@ -47,8 +47,10 @@ final class Campaign {
 
     /** Begins the first election of a group that was just founded; a no-op if there has been one. Waits for the disk. */
     void first() {
+        boolean preloaded =
+                view.log().getLastEntryTermIndex() == null && view.log().getSnapshotIndex() == FirstState.INDEX;
         if (view.leader().isEmpty()
-                && view.term() == 0
+                && view.term() == (preloaded ? FirstState.TERM : 0)
                 && shard.health().problem().isEmpty()) {
             begin(view.self(), TermIndexProto.getDefaultInstance());
         }

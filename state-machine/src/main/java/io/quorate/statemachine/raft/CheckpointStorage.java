@@ -116,6 +116,10 @@ final class CheckpointStorage implements StateMachineStorage {
         return found;
     }
 
+    static String nameOf(long term, long index) {
+        return PREFIX + term + "_" + index;
+    }
+
     private static Optional<Checkpoint> parse(Path entry) {
         String name = entry.getFileName().toString();
         String[] numbers =
@@ -168,7 +172,7 @@ final class CheckpointStorage implements StateMachineStorage {
      * its log may go: it purges nothing for a snapshot that it knew before it was asked to take one.
      */
     void publish(Path staging, Position position) throws IOException {
-        Path target = directory.resolve(PREFIX + position.term() + "_" + position.index());
+        Path target = directory.resolve(nameOf(position.term(), position.index()));
         if (Files.exists(target)) {
             DurableFiles.deleteTree(staging);
         } else {

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  *   raft/GROUP/            Ratis: log, vote, and sm/checkpoint.TERM_INDEX; purged/ has segments whose space is being freed
  *   live/GROUP/            running state; rebuilt from checkpoint and log at every start
  *   committed/GROUP/       committed entries in segments, while replication slots need them
+ *   preloaded/GROUP/       what a restored shard is to begin with ({@link FirstState})
  * </pre>
  */
 final class HostDirectory {
@@ -41,6 +42,7 @@ final class HostDirectory {
     private final Path raft;
     private final Path live;
     private final Path committed;
+    private final Path preloaded;
 
     /** @param maxEntryBytes largest Raft entry that a log may hold */
     HostDirectory(Path root, ClusterId cluster, int maxEntryBytes) throws IOException {
@@ -50,6 +52,7 @@ final class HostDirectory {
         this.raft = Files.createDirectories(root.resolve("raft"));
         this.live = Files.createDirectories(root.resolve("live"));
         this.committed = Files.createDirectories(root.resolve("committed"));
+        this.preloaded = root.resolve("preloaded");
         DurableFiles.syncDirectory(root);
     }
 
@@ -68,6 +71,10 @@ final class HostDirectory {
 
     Path committed(UUID group) {
         return committed.resolve(group.toString());
+    }
+
+    FirstState firstState(UUID group) {
+        return new FirstState(preloaded.resolve(group.toString()));
     }
 
     Path marks(UUID group) {
@@ -174,6 +181,7 @@ final class HostDirectory {
         DurableFiles.deleteTree(raft(group));
         DurableFiles.deleteTree(live(group));
         DurableFiles.deleteTree(committed(group));
+        firstState(group).delete();
         DurableFiles.syncDirectory(raft);
         Files.deleteIfExists(marks(group));
         ShardFile removed = file.withState(ShardFile.State.REMOVED);

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Any number of shards in this process, on one port: one Ratis group each. API: stable, but not the parameters that mount further
- * services, and what is about single entries (held, parked, settled), which a node's own operations use.
+ * services, preloading, and what is about single entries (held, parked, settled), which a node's own operations use.
  */
 public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RatisShardHost.class);
@@ -59,6 +59,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     private final RatisConnections connections = new RatisConnections(this::server);
     private final OtherNodes nodes;
     private final RaftServer server;
+    private final Preloads preloads;
     private final ShardLives lives;
     private final SoleProcess alone;
     private volatile boolean stopping;
@@ -79,8 +80,9 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         this.peers =
                 new GrpcPeerCalls(config.cluster(), PEER_TIMEOUT, address -> GrpcWiring.connect(address, config.tls()));
         this.disk = new DiskGuard(config.dataDirectory(), config.diskReserveBytes());
+        this.preloads = new Preloads(config, directory, disk);
         this.lives = new ShardLives(
-                config, directory, new RatisGroups(this::checkNotRefused, this::server, calls), this::serve);
+                config, directory, new RatisGroups(this::checkNotRefused, this::server, calls), preloads, this::serve);
         this.nodes = new OtherNodes(config, peers, connections, lives, executors);
         this.alone = new SoleProcess(config, lives, peers);
         try {
@@ -256,8 +258,24 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * @throws IOException if it did not work; may be repeated. Also if this node is no member, or was one and was removed
      */
     public void found(ShardDescriptor descriptor) throws IOException {
+        found(descriptor, Optional.empty());
+    }
+
+    /** The same for one that begins with a state, by its fingerprint: refused unless {@link Preloads#seal} gave just that. */
+    public void found(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
         alone.checkNotRefused();
-        lives.found(descriptor);
+        lives.found(descriptor, firstState);
+    }
+
+    /** Lets {@link #preloads} take what is shipped to a shard that is not founded yet; may be repeated. */
+    public void preload(ShardDescriptor descriptor) throws IOException {
+        alone.checkNotRefused();
+        lives.preload(descriptor);
+    }
+
+    /** The states that shards are to begin with. */
+    public Preloads preloads() {
+        return preloads;
     }
 
     /** Has this replica begin the first election of a shard that was just founded; a no-op if there has been one. */
@@ -385,6 +403,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
             }
         } finally {
             lives.all().forEach(hosted -> hosted.shard().abandon());
+            preloads.close();
             peers.close();
             executors.close();
         }

@@ -43,6 +43,8 @@ import java.util.Optional;
 record ShardFile(ShardDescriptor descriptor, State state, boolean founds, Optional<PeerMemory> memory) {
     /** Creation and removal are resumable: each step is durable before the next begins. */
     enum State {
+        /** There is no Raft group yet: this peer makes the state that it is to begin with ({@link Preload}). */
+        PRELOADING,
         /** The Raft group may or may not exist; it has not taken part in anything if it does not. */
         CREATING,
         /** The Raft group exists; if its directory is gone, this peer has lost its memory and must not go on. */

@@ -38,6 +38,7 @@ final class ShardLives implements OtherNodes.Shards {
     private final HostConfig config;
     private final HostDirectory directory;
     private final RatisGroups groups;
+    private final Preloads preloads;
     private final Function<ShardFile, Served> makes;
     /** By Ratis group: made when Ratis asks for the state machine. */
     private final Map<UUID, Served> served = new ConcurrentHashMap<>();
@@ -62,10 +63,16 @@ final class ShardLives implements OtherNodes.Shards {
     };
 
     /** @param makes what serves a shard, when Ratis is about to open its group */
-    ShardLives(HostConfig config, HostDirectory directory, RatisGroups groups, Function<ShardFile, Served> makes) {
+    ShardLives(
+            HostConfig config,
+            HostDirectory directory,
+            RatisGroups groups,
+            Preloads preloads,
+            Function<ShardFile, Served> makes) {
         this.config = config;
         this.directory = directory;
         this.groups = groups;
+        this.preloads = preloads;
         this.makes = makes;
     }
 
@@ -241,18 +248,49 @@ final class ShardLives implements OtherNodes.Shards {
         }
     }
 
-    /** As {@link RatisShardHost#found}. */
-    synchronized void found(ShardDescriptor descriptor) throws IOException {
+    /** As {@link RatisShardHost#preload}. */
+    synchronized void preload(ShardDescriptor descriptor) throws IOException {
+        checkOffered(descriptor);
+        checkMayFound(descriptor);
+        if (!files.containsKey(descriptor.groupId())) {
+            endOtherLives(descriptor);
+            note(new ShardFile(descriptor, ShardFile.State.PRELOADING, false, Optional.empty()));
+        }
+        if (hasBegun(descriptor)) {
+            throw new IOException("shard " + descriptor.shard() + " has begun here already");
+        }
+        preloads.begin(descriptor);
+    }
+
+    /** As {@link RatisShardHost#found(ShardDescriptor, Optional)}. */
+    synchronized void found(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
+        checkMayFound(descriptor);
+        if (!hasBegun(descriptor)) {
+            preloads.endWith(descriptor, firstState);
+        }
+        open(descriptor, true);
+    }
+
+    private boolean hasBegun(ShardDescriptor descriptor) {
+        ShardFile known = files.get(descriptor.groupId());
+        return known != null && known.state() != ShardFile.State.PRELOADING;
+    }
+
+    private void checkMayFound(ShardDescriptor descriptor) throws IOException {
         ShardFile known = files.get(descriptor.groupId());
         if (descriptor.peers().stream().noneMatch(peer -> peer.id().equals(config.self()))) {
             throw new IOException(
                     config.self() + " is no member of shard " + descriptor.shard() + " and cannot found it");
         }
-        if (known != null && known.state() != ShardFile.State.OPEN && known.state() != ShardFile.State.CREATING) {
+        if (known != null && (known.state() == ShardFile.State.REMOVING || known.state() == ShardFile.State.REMOVED)) {
             throw new IOException(config.self() + " was removed from shard " + descriptor.shard() + " generation "
                     + descriptor.generation() + " and cannot found it again; add it as a peer");
         }
-        open(descriptor, true);
+    }
+
+    private void note(ShardFile file) throws IOException {
+        directory.write(file);
+        files.put(file.descriptor().groupId(), file);
     }
 
     /** As {@link RatisShardHost#join}. */
@@ -282,21 +320,24 @@ final class ShardLives implements OtherNodes.Shards {
         endOtherLives(descriptor);
         boolean resumed = known != null && known.state() == ShardFile.State.CREATING;
         ShardFile file = new ShardFile(descriptor, ShardFile.State.CREATING, resumed ? known.founds() : founds, memory);
-        directory.write(file);
-        files.put(descriptor.groupId(), file);
-        if (!served.containsKey(descriptor.groupId())) {
-            addGroup(file, !directory.holdsGroup(descriptor.groupId()));
+        UUID group = descriptor.groupId();
+        preloads.end(group);
+        note(file);
+        if (file.founds()) {
+            directory.firstState(group).moveTo(directory.raft(group));
         }
-        directory.syncGroup(descriptor.groupId());
-        ShardFile opened = file.withState(ShardFile.State.OPEN);
-        directory.write(opened);
-        files.put(descriptor.groupId(), opened);
+        directory.firstState(group).delete(); // who joins is sent the leader's state
+        if (!served.containsKey(group)) {
+            addGroup(file, !directory.holdsGroup(group));
+        }
+        directory.syncGroup(group);
+        note(file.withState(ShardFile.State.OPEN));
         log.info(
                 "[{}/{}] {}, group {}",
                 config.self(),
                 descriptor.shard(),
-                opened.founds() ? "founded" : "waits to be added",
-                descriptor.groupId());
+                file.founds() ? "founded" : "waits to be added",
+                group);
     }
 
     private void checkOffered(ShardDescriptor descriptor) throws IOException {
@@ -364,9 +405,7 @@ final class ShardLives implements OtherNodes.Shards {
                 .anyMatch(file -> file.descriptor().generation().compareTo(descriptor.generation()) >= 0);
         if (!noted) {
             endOtherLives(descriptor);
-            ShardFile never = new ShardFile(descriptor, ShardFile.State.REMOVED, false, Optional.empty());
-            directory.write(never);
-            files.put(descriptor.groupId(), never);
+            note(new ShardFile(descriptor, ShardFile.State.REMOVED, false, Optional.empty()));
         }
     }
 
@@ -376,6 +415,7 @@ final class ShardLives implements OtherNodes.Shards {
             return;
         }
         UUID group = file.descriptor().groupId();
+        preloads.end(group);
         Served hosted = served.get(group);
         if (hosted != null) {
             close(group, hosted);
@@ -384,8 +424,7 @@ final class ShardLives implements OtherNodes.Shards {
         ShardFile removing = file;
         if (file.state() != ShardFile.State.REMOVING) {
             removing = file.remembering(directory.memoryOf(group)).withState(ShardFile.State.REMOVING);
-            directory.write(removing);
-            files.put(group, removing);
+            note(removing);
         }
         files.put(group, directory.delete(removing));
         log.info("[{}/{}] removed", config.self(), file.descriptor().shard());

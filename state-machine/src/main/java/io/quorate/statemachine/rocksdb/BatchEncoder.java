@@ -52,20 +52,35 @@ final class BatchEncoder {
     byte[] encode(StateBatch batch, Position position) {
         Bytes stored = position.encode();
         byte[] positionKey = KeyLayout.position();
-        long size = HEADER_BYTES + positionKey.length + stored.length() + 1 + 2 * MAX_VARINT_BYTES;
+        long size = positionKey.length + stored.length() + 1 + 2 * MAX_VARINT_BYTES;
         for (Keyspace keyspace : Keyspace.values()) {
             size += sizeOf(batch.changes(keyspace));
         }
-        reserve(size);
-        end = HEADER_BYTES;
-        count = 0;
+        begin(size);
+        for (Keyspace keyspace : Keyspace.values()) {
+            add(KeyLayout.code(keyspace), batch.changes(keyspace));
+        }
         bytes[end++] = PUT;
         putString(positionKey);
         putString(stored);
         count++;
-        for (Keyspace keyspace : Keyspace.values()) {
-            add(KeyLayout.code(keyspace), batch.changes(keyspace));
-        }
+        return finish();
+    }
+
+    /** The same for one keyspace, without a position. */
+    byte[] encode(StateBatch batch, Keyspace keyspace) {
+        begin(sizeOf(batch.changes(keyspace)));
+        add(KeyLayout.code(keyspace), batch.changes(keyspace));
+        return finish();
+    }
+
+    private void begin(long recordBytes) {
+        reserve(HEADER_BYTES + recordBytes);
+        end = HEADER_BYTES;
+        count = 0;
+    }
+
+    private byte[] finish() {
         fill();
         Arrays.fill(bytes, 0, COUNT_OFFSET, (byte) 0);
         LITTLE_INT.set(bytes, COUNT_OFFSET, count);

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * <pre>
  * offset size  big-endian
  *      0    8  magic "QROCKSST"
- *      8    2  version, 1
+ *      8    2  version, 2; 1 differs in the {@link KeyLayout} alone, and is read, too
  *     10    2  flags, 0; a set bit that is not known is refused
  *     12    4  CRC32C of bytes 0 to 12: the same in all versions, so that damage is not taken for a newer version
  *     16    8  reserved, 0
@@ -32,7 +32,7 @@ import java.util.TreeMap;
  */
 record CheckpointManifest(Position position, List<FileEntry> files) {
     static final String FILE_NAME = "QUORATE-STATE";
-    static final int VERSION = 1;
+    static final int VERSION = 2;
 
     private static final long MAGIC = 0x51524f434b535354L;
     private static final int HEADER_BYTES = 24;
@@ -102,9 +102,9 @@ record CheckpointManifest(Position position, List<FileEntry> files) {
         }
         int version = Short.toUnsignedInt(in.getShort(8));
         int flags = Short.toUnsignedInt(in.getShort(10));
-        if (version != VERSION || flags != 0) {
+        if (version < 1 || version > VERSION || flags != 0) {
             throw new CorruptFormatException("checkpoint format version " + version + ", flags " + flags
-                    + "; this build knows version " + VERSION
+                    + "; this build knows versions up to " + VERSION
                     + " without flags: open it with the build that wrote it, or a newer one");
         }
         int body = bytes.length() - 4;

@@ -8,19 +8,28 @@ import io.quorate.wal.log.Bytes;
  * that any prefix of the batches written is consistent by itself, whatever is flushed when.
  *
  * <pre>
- * 0x00           the position
  * 0x10, key      USER
  * 0x20, key      SESSIONS
  * 0x30, key      SYSTEM
+ * 0x40           the position
  * </pre>
+ *
+ * <p>What every batch writes lies behind the application's keys, all of it: a table of ascending keys then overlaps only the last of those before it.
+ * Checkpoints of version 1 have the position at 0x00, so that each table spanned all data, and each merge wrote the whole level again.
  */
 final class KeyLayout {
-    private static final byte[] POSITION = {0x00};
+    private static final byte[] POSITION = {0x40};
+    private static final byte[] FORMER_POSITION = {0x00};
 
     private KeyLayout() {}
 
     static byte[] position() {
         return POSITION.clone();
+    }
+
+    /** Counts only where there is no other. */
+    static byte[] formerPosition() {
+        return FORMER_POSITION.clone();
     }
 
     /** First byte of the keys of a keyspace. */

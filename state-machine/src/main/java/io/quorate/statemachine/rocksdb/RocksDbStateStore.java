@@ -100,10 +100,18 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
 
     @Override
     public void write(StateBatch batch, Position newPosition) {
+        write(encoder.encode(batch, newPosition), newPosition);
+    }
+
+    /** Writes one keyspace of a batch, and no position: the store is that of no position until the next whole write. */
+    void writeAhead(StateBatch batch, Keyspace keyspace) {
+        write(encoder.encode(batch, keyspace), position);
+    }
+
+    private void write(byte[] encoded, Position newPosition) {
         guard.enter();
         try {
             checkNotFailed();
-            byte[] encoded = encoder.encode(batch, newPosition);
             database.write(encoded);
             position = newPosition;
             budget.wrote(encoded.length);

@@ -42,12 +42,21 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
      */
     @Override
     public StateStore open(Path live, Optional<Path> checkpoint) {
+        return open(live, checkpoint, false);
+    }
+
+    @Override
+    public StateStore openToLoad(Path live) {
+        return new LoadingStore(open(live, Optional.empty(), true));
+    }
+
+    private RocksDbStateStore open(Path live, Optional<Path> checkpoint, boolean toLoad) {
         Path directory = live.toAbsolutePath().normalize();
         if (!inUse.add(directory)) {
             throw new StateStoreException(directory + " is in use by another store of this process");
         }
         try {
-            return openClaimed(directory, checkpoint.map(CheckpointReader::verify));
+            return openClaimed(directory, checkpoint.map(CheckpointReader::verify), toLoad);
         } catch (IOException | RocksDBException e) {
             inUse.remove(directory);
             throw StoreErrors.failed("opening", directory, e);
@@ -57,14 +66,14 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
         }
     }
 
-    private StateStore openClaimed(Path directory, Optional<CheckpointReader> checkpoint)
+    private RocksDbStateStore openClaimed(Path directory, Optional<CheckpointReader> checkpoint, boolean toLoad)
             throws IOException, RocksDBException {
         LiveDirectory live = LiveDirectory.claim(directory);
         try {
             if (checkpoint.isPresent()) {
                 checkpoint.get().copyTo(directory);
             }
-            StoreDatabase database = StoreDatabase.open(shared, directory);
+            StoreDatabase database = StoreDatabase.open(shared, directory, toLoad);
             try {
                 return store(live, database, checkpoint);
             } catch (RocksDBException | RuntimeException e) {
@@ -77,7 +86,7 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
         }
     }
 
-    private StateStore store(LiveDirectory live, StoreDatabase database, Optional<CheckpointReader> checkpoint)
+    private RocksDbStateStore store(LiveDirectory live, StoreDatabase database, Optional<CheckpointReader> checkpoint)
             throws RocksDBException {
         List<FileEntry> inherited = checkpoint
                 .map(reader -> reader.manifest().files().stream()

@@ -124,6 +124,14 @@ final class SharedMemory implements AutoCloseable {
     }
 
     /**
+     * The same for a {@link LoadingStore}: no level is compressed, so that a table which overlaps no other moves down as it is. Merges compress it
+     * once the shard serves and they come to it.
+     */
+    Options optionsToLoad(boolean direct) {
+        return options(direct).setCompressionPerLevel(List.of()).setCompressionType(CompressionType.NO_COMPRESSION);
+    }
+
+    /**
      * Each merge leaves the filters and indexes of its tables behind. They would stay until the cache is full, so that a node grew for as long as
      * it was written to: so it is told to forget them.
      */

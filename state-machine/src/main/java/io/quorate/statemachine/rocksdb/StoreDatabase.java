@@ -39,8 +39,10 @@ final class StoreDatabase implements AutoCloseable {
     }
 
     /** Opens a live directory for reading and writing; RocksDB's own messages go there, too. */
-    static StoreDatabase open(SharedMemory shared, Path directory) throws IOException, RocksDBException {
-        Options options = shared.options(DirectIo.isSupported(directory.resolve(LiveDirectory.MARKER)));
+    static StoreDatabase open(SharedMemory shared, Path directory, boolean toLoad)
+            throws IOException, RocksDBException {
+        boolean direct = DirectIo.isSupported(directory.resolve(LiveDirectory.MARKER));
+        Options options = toLoad ? shared.optionsToLoad(direct) : shared.options(direct);
         try {
             return new StoreDatabase(options, RocksDB.open(options, directory.toString()));
         } catch (RocksDBException | RuntimeException e) {
@@ -76,6 +78,7 @@ final class StoreDatabase implements AutoCloseable {
 
     private static Position position(RocksDB db, ReadOptions read) throws RocksDBException {
         byte[] stored = db.get(read, KeyLayout.position());
+        stored = stored == null ? db.get(read, KeyLayout.formerPosition()) : stored;
         return stored == null ? Position.START : Position.decode(Bytes.wrap(stored));
     }
 

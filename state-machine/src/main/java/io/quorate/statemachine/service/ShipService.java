@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 
@@ -18,18 +19,22 @@ public final class ShipService implements BindableService {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final ShardDirectory shards;
+    private final Function<ShipRequest, Optional<ShipAnswer>> preloads;
 
-    public ShipService(ShardDirectory shards) {
+    /** @param preloads take what is for a shard that is not founded yet; empty if there is no such shard */
+    public ShipService(ShardDirectory shards, Function<ShipRequest, Optional<ShipAnswer>> preloads) {
         this.shards = Objects.requireNonNull(shards, "shards");
+        this.preloads = Objects.requireNonNull(preloads, "preloads");
     }
 
-    /** What becomes of a request; of several calls, one after the other, in their order. */
+    /** What becomes of a request; of several calls, one after the other, in their order. Blocks while a preload applies it. */
     public CompletableFuture<ShipAnswer> take(ShipRequest request) {
         Optional<HostedShard> shard = shards.find(request.shard());
         return shard.isPresent()
                 ? shard.get().shipping().follow(request, TIMEOUT)
-                : CompletableFuture.completedFuture(ShipAnswer.refused(
-                        RejectReason.UNKNOWN_SHARD, "no shard '" + request.shard() + "' on this node"));
+                : CompletableFuture.completedFuture(preloads.apply(request)
+                        .orElseGet(() -> ShipAnswer.refused(
+                                RejectReason.UNKNOWN_SHARD, "no shard '" + request.shard() + "' on this node")));
     }
 
     @Override

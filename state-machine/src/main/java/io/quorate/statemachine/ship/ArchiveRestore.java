@@ -12,6 +12,7 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
@@ -20,11 +21,13 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Fills a standby from an archive, up to an entry or a time. What it has already is not sent again, so that it may be repeated. Blocking. */
+/** Fills a standby, or a member that is being preloaded, from an archive, up to an entry or a time. What it has already is not sent again, so that it may be repeated. Blocking. */
 public final class ArchiveRestore {
     private static final int ATTEMPTS = 20;
+    private static final Set<RejectReason> FINAL = Set.of(RejectReason.INVALID, RejectReason.OTHER_HISTORY);
 
     private final Archive archive;
     private final Optional<TlsFiles> tls;
@@ -102,12 +105,24 @@ public final class ArchiveRestore {
                     throw e;
                 }
             } catch (StandbyLostException e) {
+                if (e instanceof StandbyRefusedException refused && isFinal(refused.answer())) {
+                    throw notTaken(standby, e);
+                }
                 failure = e;
                 next = addresses.get(attempt % addresses.size());
                 pause();
             }
         }
-        throw new IOException("shard " + standby + " does not take what the archive has: " + failure, failure);
+        throw notTaken(standby, failure);
+    }
+
+    private static boolean isFinal(ShipAnswer answer) {
+        return answer.refusal().filter(FINAL::contains).isPresent();
+    }
+
+    private static IOException notTaken(ShardId standby, StandbyLostException cause) {
+        String why = cause == null ? "its nodes do not agree who leads" : cause.getMessage();
+        return new IOException("shard " + standby + " does not take what the archive has: " + why, cause);
     }
 
     private static void pause() throws IOException {

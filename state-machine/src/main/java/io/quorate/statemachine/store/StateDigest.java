@@ -18,6 +18,11 @@ import java.util.Optional;
 public record StateDigest(Position position, String sha256, long keys) {
     /** Reads the whole snapshot. */
     public static StateDigest of(StateSnapshot snapshot) {
+        return of(snapshot, Keyspace.USER);
+    }
+
+    /** The same of another keyspace. */
+    public static StateDigest of(StateSnapshot snapshot, Keyspace keyspace) {
         MessageDigest digest;
         try {
             digest = MessageDigest.getInstance("SHA-256");
@@ -25,7 +30,7 @@ public record StateDigest(Position position, String sha256, long keys) {
             throw new IllegalStateException("this JVM has no SHA-256", e);
         }
         long[] keys = {0};
-        snapshot.view(Keyspace.USER).scan(Bytes.EMPTY, Optional.empty(), (key, value) -> {
+        snapshot.view(keyspace).scan(Bytes.EMPTY, Optional.empty(), (key, value) -> {
             add(digest, key);
             add(digest, value);
             keys[0]++;

@@ -13,4 +13,12 @@ public interface StateStoreFactory {
      * @throws StateStoreException if the checkpoint is damaged or of an unknown version; names the file
      */
     StateStore open(Path live, Optional<Path> checkpoint);
+
+    /**
+     * Opens an empty store that is written as fast as it goes, then checkpointed and closed, as by a restore. One thread at a time uses it, and
+     * no client waits for it: an engine may choose other settings for that. Else as {@link #open}, which must open its checkpoints.
+     */
+    default StateStore openToLoad(Path live) {
+        return open(live, Optional.empty());
+    }
 }

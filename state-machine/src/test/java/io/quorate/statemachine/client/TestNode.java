@@ -68,7 +68,11 @@ final class TestNode implements ShardDirectory, AutoCloseable {
         ClientService clients = new ClientService(self, this, ShardLocator.neighbours(this), limits);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
                 .maxInboundMessageSize(limits.maxMessageBytes());
-        new QuorateServices(clients, new ShipService(this), new ChunkService(self, NO_CHUNKS), admin)
+        new QuorateServices(
+                        clients,
+                        new ShipService(this, request -> Optional.empty()),
+                        new ChunkService(self, NO_CHUNKS),
+                        admin)
                 .customize(builder, EnumSet.allOf(GrpcServices.Type.class));
         try {
             server = Optional.of(builder.build().start());

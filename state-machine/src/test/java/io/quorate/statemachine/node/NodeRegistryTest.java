@@ -16,6 +16,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -110,6 +111,21 @@ class NodeRegistryTest {
         registry.remove(removal("n2"));
         assertRefused("CONFLICT", () -> metadata.replaceAll(late), key);
         assertRefused("REMOVED_NODE", () -> registry.joining(List.of(guest())), GUEST + " was removed");
+    }
+
+    @Test
+    void theStateThatAShardIsFoundedOnIsChosenOnce() {
+        ObjectNode wanted = ShardCreation.arguments(new ShardId("s1"), "kv", true, List.of(GUEST.node()), 1);
+        JsonNode reserved = new ClusterOperations(metadata, ApplicationCatalog.of(List.of(KvApplication::new)))
+                .createShard(wanted.put("preloaded", true));
+        ObjectNode choice = (ObjectNode) reserved.path("descriptor");
+
+        PreloadOperations.choose(metadata, choice.put("firstState", "one"));
+        PreloadOperations.choose(metadata, choice);
+
+        assertRefused("REFUSED", () -> PreloadOperations.choose(metadata, choice.put("firstState", "two")), "another");
+        choice.put("firstState", "one").put("generation", 2);
+        assertRefused("REFUSED", () -> PreloadOperations.choose(metadata, choice), "removed");
     }
 
     @Test

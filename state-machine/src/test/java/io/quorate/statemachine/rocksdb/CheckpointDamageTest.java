@@ -147,12 +147,12 @@ class CheckpointDamageTest {
         Path newer = copyOfCheckpoint();
         Files.write(
                 newer.resolve(CheckpointManifest.FILE_NAME),
-                CheckpointManifestTest.withHeader(2, 0).toArray());
+                CheckpointManifestTest.withHeader(3, 0).toArray());
 
         assertThatThrownBy(() -> factory.open(root.resolve("live"), Optional.of(newer)))
                 .isInstanceOf(StateStoreException.class)
                 .hasMessageContaining(CheckpointManifest.FILE_NAME)
-                .hasMessageContaining("version 2");
+                .hasMessageContaining("version 3");
     }
 
     @Test

@@ -90,10 +90,10 @@ class CheckpointManifestTest {
 
     @Test
     void newerVersionIsRefusedByName() {
-        assertThatThrownBy(() -> CheckpointManifest.decode(withHeader(2, 0)))
+        assertThatThrownBy(() -> CheckpointManifest.decode(withHeader(3, 0)))
                 .isInstanceOf(CorruptFormatException.class)
-                .hasMessageContaining("version 2")
-                .hasMessageContaining("this build knows version 1");
+                .hasMessageContaining("version 3")
+                .hasMessageContaining("this build knows versions up to 2");
     }
 
     @Test
@@ -106,7 +106,7 @@ class CheckpointManifestTest {
     @Test
     void flippedVersionIsDamageAndNoNewerVersion() {
         byte[] flipped = MANIFEST.encode().toArray();
-        flipped[9] = 2;
+        flipped[9] = 3;
 
         assertThatThrownBy(() -> CheckpointManifest.decode(Bytes.wrap(flipped)))
                 .isInstanceOf(CorruptFormatException.class)

@@ -57,10 +57,13 @@ class StoreModelTest {
 
     @Property(tries = 60)
     void storeEqualsTheModelAfterAnyActions(
-            @ForAll("actions") List<Action> actions, @ForAll("keys") Bytes from, @ForAll("keys") Bytes to)
+            @ForAll("actions") List<Action> actions,
+            @ForAll("keys") Bytes from,
+            @ForAll("keys") Bytes to,
+            @ForAll boolean loaded)
             throws IOException {
         Path root = Files.createTempDirectory("quorate-model");
-        try (Run run = new Run(root)) {
+        try (Run run = new Run(root, loaded)) {
             for (Action action : actions) {
                 run.perform(action);
                 run.check(from, to);
@@ -134,9 +137,11 @@ class StoreModelTest {
         private StateStore store;
         private Model model = Model.empty();
 
-        Run(Path root) {
+        Run(Path root, boolean loaded) {
             this.root = root;
-            this.store = factory.open(root.resolve("live"), Optional.empty());
+            this.store = loaded
+                    ? factory.openToLoad(root.resolve("live"))
+                    : factory.open(root.resolve("live"), Optional.empty());
         }
 
         void perform(Action action) {

@@ -160,7 +160,7 @@ public final class InProcessCluster implements AutoCloseable {
         ClientService clients = new ClientService(self, shards, ShardLocator.neighbours(shards), StreamLimits.DEFAULT);
         QuorateServices services = new QuorateServices(
                 clients,
-                new ShipService(shards),
+                new ShipService(shards, shards.preloads()::take),
                 new ChunkService(self, new NodeChunks(directory(node).resolve("chunks"), 0)),
                 (operation, json, principal) -> CompletableFuture.failedFuture(
                         new AdminException("UNKNOWN_OPERATION", "no operators here: " + operation)));

@@ -81,6 +81,11 @@ public final class Archive {
         return !manifest.equals(before);
     }
 
+    /** The same archive, for another thread to read. */
+    public Archive another() {
+        return new Archive(store, manifest);
+    }
+
     /** As it was read or written last. */
     public ArchiveManifest manifest() {
         return manifest;

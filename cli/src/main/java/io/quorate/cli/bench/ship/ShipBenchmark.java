@@ -13,6 +13,7 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.statemachine.ship.Batching;
@@ -60,6 +61,8 @@ public final class ShipBenchmark {
     public record Load(
             long entries, int valueBytes, int rounds, Duration duration, Compression compression, Batching batching) {}
 
+    private record Restore(double durableSeconds, double openSeconds) {}
+
     /** @param jvmArgs of each node */
     public ShipBenchmark(Load load, List<String> jvmArgs, Consumer<String> progress) {
         this.load = load;
@@ -84,7 +87,7 @@ public final class ShipBenchmark {
             attach(admin, nodes.address(2), directory.resolve(ARCHIVE));
             progress.accept("appending " + load.entries() + " entries");
             append(client.shard(PRIMARY), done -> done < load.entries());
-            List<Round> rounds = rounds(admin, nodes.address(2), directory);
+            List<Round> rounds = rounds(admin, directory);
             return new ShipReport(load.entries(), load.valueBytes(), rounds, underLoad(admin, client.shard(PRIMARY)));
         }
     }
@@ -125,8 +128,7 @@ public final class ShipBenchmark {
     }
 
     /** The standby of the last one stays. */
-    private List<Round> rounds(ClusterAdmin admin, String address, Path directory)
-            throws IOException, InterruptedException {
+    private List<Round> rounds(ClusterAdmin admin, Path directory) throws IOException, InterruptedException {
         progress.accept("archiving them");
         resume(admin, ARCHIVE);
         admin.changeSlot(PRIMARY, SlotCommand.of(Operation.DROP, ARCHIVE));
@@ -139,22 +141,27 @@ public final class ShipBenchmark {
                 admin.removeShard(new ShardId(copy(round - 1)));
             }
             progress.accept("round " + round + "/" + load.rounds());
-            double restore = restore(admin, address, archive);
+            Restore restore = restore(admin, archive);
             double ship = resume(admin, copy(round));
-            rounds.add(
-                    new Round(ship, restore, PlainFile.secondsToWrite(directory, load.entries() * load.valueBytes())));
+            rounds.add(new Round(
+                    ship,
+                    restore.durableSeconds(),
+                    restore.openSeconds(),
+                    PlainFile.secondsToWrite(directory, load.entries() * load.valueBytes())));
         }
         return rounds;
     }
 
-    private static double restore(ClusterAdmin admin, String address, Archive archive) throws IOException {
-        createStandby(admin, RESTORED);
+    private static Restore restore(ClusterAdmin admin, Archive archive) throws IOException {
         long begin = System.nanoTime();
-        new ArchiveRestore(archive, Optional.empty(), (applied, bytes) -> {})
-                .send(RESTORED, List.of(address), ArchiveRestore.Until.END);
-        double seconds = (System.nanoTime() - begin) / 1e9;
+        ShardRestore restore = new ShardRestore(admin, archive, ArchiveRestore.Until.END, (applied, bytes) -> {});
+        JsonNode reserved = restore.reserve(RESTORED, List.of(new NodeId("n2")), 1);
+        restore.load(reserved);
+        long durable = System.nanoTime();
+        restore.open(reserved);
+        Restore took = new Restore((durable - begin) / 1e9, (System.nanoTime() - begin) / 1e9);
         admin.removeShard(RESTORED);
-        return seconds;
+        return took;
     }
 
     private static void createStandby(ClusterAdmin admin, ShardId name) {

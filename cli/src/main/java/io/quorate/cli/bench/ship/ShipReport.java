@@ -16,10 +16,12 @@ import java.util.stream.Collectors;
 public record ShipReport(long entries, int valueBytes, List<Round> rounds, Following following) {
     /**
      * @param shipSeconds from resuming the slot of a standby until it had applied them
-     * @param restoreSeconds from reading an archive until an empty shard had applied them
+     * @param restoreSeconds from asking for a shard until it had applied them from an archive, and that was durable
+     * @param restoreUntilWritesSeconds the same until it took writes: its files read again, its leader elected
      * @param diskSeconds for one file of as many bytes, synced at its end
      */
-    public record Round(double shipSeconds, double restoreSeconds, double diskSeconds) {}
+    public record Round(
+            double shipSeconds, double restoreSeconds, double restoreUntilWritesSeconds, double diskSeconds) {}
 
     /**
      * @param appendsPerSecond of the primary while a standby followed
@@ -58,13 +60,14 @@ public record ShipReport(long entries, int valueBytes, List<Round> rounds, Follo
     public String text() {
         return String.format(
                 Locale.ROOT,
-                "%,d entries of %,d bytes%nshipped: %,.0f/s, %s%nrestored: %s%none plain file: %s%n"
+                "%,d entries of %,d bytes%nshipped: %,.0f/s, %s%nrestored: %s%nuntil it takes writes: %s%none plain file: %s%n"
                         + "while written to: %,.0f appends/s, standby behind by p50 %.0f ms, max %.0f ms; had everything %.0f ms after the end",
                 entries,
                 valueBytes,
                 entriesPerSecond(),
                 speed(Round::shipSeconds),
                 speed(Round::restoreSeconds),
+                speed(Round::restoreUntilWritesSeconds),
                 speed(Round::diskSeconds),
                 following.appendsPerSecond(),
                 Median.of(following.lagMillis()),

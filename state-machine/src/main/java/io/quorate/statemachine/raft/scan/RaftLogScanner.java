@@ -97,6 +97,16 @@ public final class RaftLogScanner {
         return report;
     }
 
+    /**
+     * Makes, durably, the directory of a group that is in a term, and has not voted. Ratis formats any other, and deletes the checkpoints that it finds
+     * there.
+     */
+    public static void format(Path groupDirectory, long term) throws IOException {
+        Path current = groupDirectory.resolve(CURRENT);
+        DurableFiles.createDirectories(current);
+        DurableFiles.writeAtomically(current.resolve(MetaInspector.VOTE_FILE), encodeVote(new VoteRecord(term, "")));
+    }
+
     private static void requireNothingSynced(Path groupDirectory, ScanBounds bounds) throws RaftLogDamagedException {
         if (bounds.durableIndexFloor() > bounds.snapshotIndex()) {
             throw new RaftLogDamagedException(

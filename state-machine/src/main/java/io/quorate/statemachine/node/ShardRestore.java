@@ -1,0 +1,159 @@
+package io.quorate.statemachine.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.raft.DaemonThreads;
+import io.quorate.statemachine.ship.ArchiveRestore;
+import io.quorate.statemachine.ship.ArchiveRestore.Progress;
+import io.quorate.statemachine.ship.ArchiveRestore.Until;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * Makes a shard of an archive, past consensus: each member applies the archive by itself, and the shard is founded on what they have then.
+ * So nothing is written to a Raft log. Three steps, in their order; behind any failure all may be repeated, and go on where they were.
+ *
+ * <p>Invariant: all founders begin with the same state, since its fingerprint is noted in the metadata once, and a member that has sealed another
+ * one founds nothing. Blocking; failures of the cluster are {@link io.quorate.statemachine.service.AdminException}s.
+ */
+public final class ShardRestore {
+    private final ClusterAdmin admin;
+    private final ClusterCalls calls;
+    private final Archive archive;
+    private final Until until;
+    private final Progress progress;
+
+    /**
+     * What came of it.
+     *
+     * @param last entry of the archive that the shard has
+     * @param first entry of its own
+     */
+    public record Restored(Lsn last, Lsn first) {}
+
+    /** @param progress hears of the member that is furthest behind, from one thread at a time */
+    public ShardRestore(ClusterAdmin admin, Archive archive, Until until, Progress progress) {
+        this.admin = admin;
+        this.calls = admin.calls();
+        this.archive = archive;
+        // the archive may grow while it is read, and all members are to stop at one entry
+        Lsn end = archive.manifest().end();
+        this.until = until.lsn().compareTo(end) > 0 ? new Until(end, until.millis()) : until;
+        this.progress = progress;
+    }
+
+    /** Takes the name and chooses the members, as {@link ClusterAdmin#createShard} does; answers with the record for the next steps. */
+    public JsonNode reserve(ShardId shard, List<NodeId> nodes, int replicas) {
+        ObjectNode arguments = ShardCreation.arguments(shard, archive.manifest().application(), true, nodes, replicas);
+        return calls.onLeader(MetadataShard.ID, "shards.create", arguments.put("preloaded", true), calls.deadline());
+    }
+
+    /**
+     * Has every member apply the archive and make that durable, and lets the shard be founded; nothing if that was done before.
+     *
+     * @throws IOException if the archive cannot be read, a member does not take it, or members have come to different states
+     */
+    public void load(JsonNode reserved) throws IOException {
+        ShardRecord record = ShardRecord.read((ObjectNode) reserved);
+        if (!record.awaitsState()) {
+            return;
+        }
+        Map<String, String> fingerprints = loadAll(record.descriptor());
+        if (Set.copyOf(fingerprints.values()).size() > 1) {
+            throw new IOException("the members have come to different states, since the archive changed in between "
+                    + fingerprints + ": remove the shard, and restore anew");
+        }
+        ObjectNode chosen = DescriptorJson.write(record.descriptor())
+                .put(
+                        PreloadOperations.FIRST_STATE,
+                        fingerprints.values().iterator().next());
+        calls.onLeader(MetadataShard.ID, "shards.choose", chosen, calls.deadline());
+    }
+
+    /** Fingerprints by node; the first failure ends all. */
+    private Map<String, String> loadAll(ShardDescriptor shard) throws IOException {
+        ExecutorService threads = Executors.newFixedThreadPool(shard.peers().size(), DaemonThreads.named("restore"));
+        try {
+            CompletionService<Map.Entry<String, String>> members = new ExecutorCompletionService<>(threads);
+            long[] applied = new long[shard.peers().size()];
+            for (int i = 0; i < applied.length; i++) {
+                Peer member = shard.peers().get(i);
+                Progress ofMember = slowestOf(applied, i);
+                members.submit(() -> Map.entry(member.id().node().value(), load(shard, member, ofMember)));
+            }
+            Map<String, String> fingerprints = new TreeMap<>();
+            while (fingerprints.size() < applied.length) {
+                Map.Entry<String, String> sealed = members.take().get();
+                fingerprints.put(sealed.getKey(), sealed.getValue());
+            }
+            return fingerprints;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the restore of shard " + shard.shard() + " was interrupted");
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause().getMessage(), e.getCause());
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private Progress slowestOf(long[] applied, int member) {
+        return (lsn, sentBytes) -> {
+            synchronized (applied) {
+                applied[member] = lsn;
+                if (Arrays.stream(applied).allMatch(other -> other >= lsn)) {
+                    progress.taken(lsn, sentBytes);
+                }
+            }
+        };
+    }
+
+    private String load(ShardDescriptor shard, Peer member, Progress heard) throws IOException {
+        ask(shard, member, "preload.begin");
+        new ArchiveRestore(archive.another(), admin.tls(), heard).send(shard.shard(), List.of(member.address()), until);
+        return DescriptorJson.text(ask(shard, member, "preload.seal"), PreloadOperations.FIRST_STATE);
+    }
+
+    private JsonNode ask(ShardDescriptor shard, Peer member, String operation) {
+        ObjectNode arguments =
+                DescriptorJson.write(shard).put("peer", member.id().toString());
+        long deadline = calls.deadline();
+        return calls.eventually(
+                deadline,
+                "'" + operation + "' on node " + member.id().node(),
+                () -> calls.call(member.address(), operation, arguments, ClusterCalls.remaining(deadline)));
+    }
+
+    /**
+     * Waits until the shard has a leader, sees that it ends where it should, and lets it take writes. What an attempt that was to stop earlier
+     * has left out is sent through consensus.
+     *
+     * @throws IOException if it has more than was asked for
+     */
+    public Restored open(JsonNode reserved) throws IOException {
+        ShardDescriptor shard = ShardRecord.read((ObjectNode) reserved).descriptor();
+        JsonNode leader =
+                calls.eventually(calls.deadline(), "leader of shard " + shard.shard(), () -> calls.findLeader(shard));
+        List<String> addresses =
+                ClusterCalls.members(leader).stream().map(Peer::address).toList();
+        Lsn last = new ArchiveRestore(archive, admin.tls(), progress).send(shard.shard(), addresses, until);
+        return new Restored(
+                last, new Lsn(admin.promoteRestored(shard.shard()).path("lsn").asLong()));
+    }
+}

@@ -1,0 +1,148 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.replica.EntryJournal;
+import io.quorate.statemachine.replica.EntryVerdicts;
+import io.quorate.statemachine.replica.LogBeginning;
+import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.StateDigest;
+import io.quorate.statemachine.store.StateSnapshot;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.apply.SessionLimits;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.EntryBatch;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.ShipAnswer;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state that one member makes before its shard is founded: it applies what a standby would be sent, by the same code, with no consensus
+ * and no log. Nothing of it is durable before {@link #seal}. Thread-safe; one call at a time, and each blocks.
+ */
+final class Preload implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Preload.class);
+
+    private final ShardDescriptor descriptor;
+    private final StateStore store;
+    private final ReplicaStateMachine replica;
+    /** Stands in for that of a Raft log, and stays above that of a seal. */
+    private long index = FirstState.INDEX;
+    /** Why it takes nothing any more; its store is closed then. */
+    private Optional<String> ended = Optional.empty();
+
+    /** @param store empty; closed with this */
+    Preload(ShardDescriptor descriptor, Application application, StateStore store) {
+        this.descriptor = descriptor;
+        this.store = store;
+        this.replica = new ReplicaStateMachine(
+                store,
+                application,
+                SessionLimits.FEATURE_LEVEL_1,
+                new LogBeginning(new LogVersions(1, descriptor.applyVersion()), descriptor.groupId(), true),
+                EntryVerdicts.NONE,
+                EntryJournal.NONE);
+    }
+
+    ShardDescriptor descriptor() {
+        return descriptor;
+    }
+
+    synchronized boolean hasEnded() {
+        return ended.isPresent();
+    }
+
+    /** Answers as a standby does, but before anything is on disk. What cannot be applied ends it. */
+    synchronized ShipAnswer take(LogRecord record) {
+        if (record.kind() != EntryKind.SHIPPED && record.kind() != EntryKind.STATE) {
+            return ShipAnswer.refused(RejectReason.INVALID, "a record of kind " + record.kind() + " is not shipped");
+        }
+        if (ended.isEmpty()) {
+            try {
+                return answer(apply(record));
+            } catch (RuntimeException | Error e) { // as a replica, which parks
+                log.error("[{}] cannot be preloaded", descriptor.shard(), e);
+                end("shard " + descriptor.shard() + " cannot be preloaded: " + e.getMessage());
+            }
+        }
+        return ShipAnswer.refused(RejectReason.INVALID, ended.get());
+    }
+
+    private AppendOutcome apply(LogRecord record) {
+        EntryBatch batch = new EntryBatch(descriptor.cluster(), descriptor.generation(), 0, List.of(record));
+        AppendOutcome outcome = replica.apply(FirstState.TERM, ++index, batch).get(0);
+        replica.commit();
+        return outcome;
+    }
+
+    private ShipAnswer answer(AppendOutcome outcome) {
+        Optional<Rejected> refusal = outcome instanceof Rejected rejected ? Optional.of(rejected) : Optional.empty();
+        Standing now = replica.standing();
+        return new ShipAnswer(
+                refusal.map(Rejected::reason),
+                refusal.map(Rejected::message).orElse(""),
+                "",
+                replica.position().lsn(),
+                0,
+                now.copying(),
+                now.history());
+    }
+
+    /**
+     * Makes what it has durable, in place of what an earlier seal did. It may be sent more afterwards.
+     *
+     * @return its fingerprint
+     */
+    synchronized String seal(FirstState into) throws IOException {
+        if (ended.isPresent()) {
+            throw new IOException(ended.get());
+        }
+        if (replica.standing().copying()) {
+            throw new IOException("shard " + descriptor.shard() + " has only a part of a state");
+        }
+        Position at = replica.position();
+        store.write(
+                new StateBatch(), new Position(at.lsn(), FirstState.TERM, FirstState.INDEX, at.clusterTimeMillis()));
+        String fingerprint = fingerprint();
+        into.write(store, fingerprint);
+        return fingerprint;
+    }
+
+    /**
+     * All but the application's data, which follow from it as on any replica: the log's history and the checksum of its last entry, the state
+     * that was copied first, versions, skipped entries, and writer sessions.
+     */
+    private String fingerprint() {
+        try (StateSnapshot state = store.snapshot()) {
+            Position at = state.position();
+            return at.lsn().value() + "/" + at.clusterTimeMillis() + "/"
+                    + StateDigest.of(state, Keyspace.SYSTEM).sha256().substring(0, 32) + "/"
+                    + StateDigest.of(state, Keyspace.SESSIONS).sha256().substring(0, 32);
+        }
+    }
+
+    private void end(String why) {
+        if (ended.isEmpty()) {
+            ended = Optional.of(why);
+            store.close();
+        }
+    }
+
+    /** Waits for what is under way. */
+    @Override
+    public synchronized void close() {
+        end("shard " + descriptor.shard() + " is not being preloaded here any more");
+    }
+}

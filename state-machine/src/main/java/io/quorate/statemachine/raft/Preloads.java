@@ -1,0 +1,107 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.ship.ShipAnswer;
+import io.quorate.wal.ship.ShipRequest;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The shards of a node that are being {@link Preload preloaded}. Thread-safe; {@link ShardLives} says when one begins and ends, one change at a
+ * time.
+ */
+public final class Preloads {
+    private final HostConfig config;
+    private final HostDirectory directory;
+    private final DiskGuard disk;
+    private final Map<UUID, Preload> open = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    Preloads(HostConfig config, HostDirectory directory, DiskGuard disk) {
+        this.config = config;
+        this.directory = directory;
+        this.disk = disk;
+    }
+
+    /** One that is under way goes on; one that failed begins anew, as does one behind a restart. */
+    void begin(ShardDescriptor descriptor) throws IOException {
+        UUID group = descriptor.groupId();
+        Preload before = open.get(group);
+        if (before != null && !before.hasEnded()) {
+            return;
+        }
+        try {
+            StateStore store = config.stores().openToLoad(directory.live(group));
+            open.put(group, new Preload(descriptor, config.applications().create(descriptor.application()), store));
+        } catch (StateStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        if (closed) {
+            end(group);
+        }
+    }
+
+    /** Applies what was sent; empty if its shard is not being preloaded here. Blocking. */
+    public Optional<ShipAnswer> take(ShipRequest request) {
+        return open.values().stream()
+                .filter(preload -> preload.descriptor().shard().equals(request.shard()))
+                .findFirst()
+                .map(preload -> disk.isFull()
+                        ? ShipAnswer.refused(RejectReason.DISK_FULL, disk.message())
+                        : preload.take(request.record()));
+    }
+
+    /**
+     * Makes durable what a shard was sent here. Blocking.
+     *
+     * @return a fingerprint, which is the same on members that have the same
+     */
+    public String seal(ShardDescriptor descriptor) throws IOException {
+        Preload preload = open.get(descriptor.groupId());
+        if (preload == null) {
+            throw new IOException("shard " + descriptor.shard() + " is not being preloaded here");
+        }
+        try {
+            return preload.seal(directory.firstState(descriptor.groupId()));
+        } catch (StateStoreException e) {
+            preload.close();
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Ends a preload, so that what it sealed stays as it is.
+     *
+     * @param fingerprint that the shard is founded on; empty if on nothing
+     * @throws IOException if it sealed anything else: this replica would differ from the others
+     */
+    void endWith(ShardDescriptor descriptor, Optional<String> fingerprint) throws IOException {
+        end(descriptor.groupId());
+        Optional<String> sealed = directory.firstState(descriptor.groupId()).fingerprint();
+        if (!sealed.equals(fingerprint)) {
+            throw new IOException("shard " + descriptor.shard() + " begins with the state "
+                    + fingerprint.orElse("that is empty") + ", and " + config.self() + " has " + sealed.orElse("none"));
+        }
+    }
+
+    /** Waits for what is under way; nothing if there is no such preload. */
+    void end(UUID group) {
+        Preload preload = open.get(group);
+        if (preload != null) {
+            preload.close();
+            open.remove(group);
+        }
+    }
+
+    void close() {
+        closed = true;
+        List.copyOf(open.keySet()).forEach(this::end);
+    }
+}

@@ -1,0 +1,115 @@
+package io.quorate.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.ShardRestore;
+import io.quorate.statemachine.node.ShardRestore.Restored;
+import io.quorate.statemachine.ship.ArchiveRestore.Until;
+import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.MadeUpLog;
+import io.quorate.tests.cluster.Replicas;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whole nodes make a shard of an archive. */
+class RestoreTest {
+    private static final ShardId SHARD = new ShardId("s1");
+    private static final List<String> MEMBERS = List.of("n1", "n2", "n3");
+
+    @TempDir
+    Path directory;
+
+    private final AtomicBoolean broken = new AtomicBoolean(true);
+    /** Entries that each node has applied, however often. */
+    private final Map<String, Integer> applied = new ConcurrentHashMap<>();
+
+    /** On n2 it fails at entry 35 while it is broken, once the others are through. */
+    private Ledger ledger(String node) {
+        return new Ledger(entry -> {
+            if (node.equals("n2") && entry.lsn().value() == 35 && broken.get()) {
+                Awaitility.await()
+                        .atMost(Nodes.PATIENCE)
+                        .until(() -> applied.getOrDefault("n1", 0) == 55 && applied.getOrDefault("n3", 0) == 55);
+                throw new IllegalStateException("out of order");
+            }
+            applied.merge(node, 1, Integer::sum);
+        });
+    }
+
+    private static ShardRestore restore(ClusterAdmin admin, Archive archive, long last) {
+        return new ShardRestore(admin, archive, new Until(new Lsn(last), Long.MAX_VALUE), (lsn, bytes) -> {});
+    }
+
+    @Test
+    void aRestoreThatBrokeOffGoesOnWhereEachMemberWasAndIsNeverFoundedOnTwoStates() throws IOException {
+        Archive archive = MadeUpLog.archive(directory.resolve("archive"), 100);
+        try (Nodes nodes = new Nodes(directory, this::ledger)) {
+            for (String node : MEMBERS) {
+                nodes.start(node);
+            }
+            try (ClusterAdmin admin = nodes.admin()) {
+                admin.init(3);
+                ShardRestore first = restore(admin, archive, 55);
+                JsonNode reserved = first.reserve(SHARD, List.of(), 3);
+                assertThatThrownBy(() -> first.load(reserved)).hasMessageContaining("out of order");
+                assertThat(nodes.node("n1").host().orElseThrow().find(SHARD)).isEmpty();
+
+                broken.set(false);
+                nodes.stop("n3");
+                nodes.start("n3");
+                assertThatThrownBy(() -> restore(admin, archive, 50).load(reserved))
+                        .hasMessageContaining("ends with entry 55");
+                ShardRestore again = restore(admin, archive, 75);
+                again.load(again.reserve(SHARD, List.of(), 3));
+                Restored done = again.open(reserved);
+                assertThat(done).isEqualTo(new Restored(new Lsn(75), new Lsn(76)));
+                assertThat(applied).as("nothing again, nor through consensus").containsEntry("n1", 75);
+                assertThatThrownBy(() -> restore(admin, archive, 80).load(reserved))
+                        .as("by who has not heard of that")
+                        .hasMessageContaining("has begun here already");
+                assertServes(nodes);
+            }
+        }
+    }
+
+    private static void assertServes(Nodes nodes) throws IOException {
+        for (String node : MEMBERS) {
+            nodes.stop(node);
+        }
+        for (String node : MEMBERS) {
+            nodes.start(node);
+        }
+        try (QuorateClient client = nodes.client()) {
+            Committed own = (Committed) client.shard(SHARD).appendAndWait(Bytes.utf8("own"));
+            for (String node : MEMBERS) {
+                Awaitility.await().atMost(Nodes.PATIENCE).until(() -> nodes.node(node)
+                        .host()
+                        .flatMap(host -> host.find(SHARD))
+                        .filter(shard -> shard.status().applied().compareTo(own.lsn()) >= 0)
+                        .isPresent());
+                HostedShard replica =
+                        nodes.node(node).host().orElseThrow().find(SHARD).orElseThrow();
+                Map<Lsn, String> expected = MadeUpLog.upTo(75);
+                expected.put(own.lsn(), "own");
+                Replicas.assertExactlyOnce(replica, expected);
+            }
+        }
+    }
+}
