@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -301,7 +302,7 @@ final class MemberChanges {
                     .toList();
             checkQuorum(shard, leader, staying, deadline);
             handOver(shard, leaving.get(), staying, deadline);
-            calls.onLeader(shard, "peer.remove", removalOf(shard, leaving.get()), deadline);
+            calls.onLeader(shard, "peer.remove", removalOf(shard, leaving.get().id()), deadline);
         } else {
             progress.accept("node " + node + " is no member of shard " + shard);
         }
@@ -313,23 +314,19 @@ final class MemberChanges {
     /**
      * Who is being let in, or given a vote, is in no list of members; but the leader confirms no removal until that has ended.
      *
-     * @return the leader's status: with the peer as a member, or without it where that was confirmed
+     * So it is asked to remove a life of that node that never was, which takes out nobody who has just got in.
+     *
+     * @return the leader's status behind that: with the peer as a member, or without it
      */
     private JsonNode awaitInOrOut(ShardId shard, Peer peer, long deadline) {
-        return calls.eventually(deadline, "'peer.remove' on the leader of " + shard, () -> {
-            JsonNode leader = calls.findLeader(shard, List.of());
-            if (member(leader, peer.id().node()).isEmpty()) {
-                String address = leader.path("address").asText();
-                calls.call(address, "peer.remove", removalOf(shard, peer), ClusterCalls.remaining(deadline));
-            }
-            return leader;
-        });
+        long other = peer.id().incarnation().value() == 1 ? 2 : 1;
+        PeerId nobody = new PeerId(peer.id().node(), new Incarnation(other));
+        calls.onLeader(shard, "peer.remove", removalOf(shard, nobody), deadline);
+        return leader(shard);
     }
 
-    private static ObjectNode removalOf(ShardId shard, Peer peer) {
-        return ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("peer", peer.id().toString());
+    private static ObjectNode removalOf(ShardId shard, PeerId peer) {
+        return ClusterCalls.none().put("shard", shard.value()).put("peer", peer.toString());
     }
 
     /** What speaks against a voter may pass: one that was just opened applies its log again, and hears of its leader soon. */

@@ -94,7 +94,7 @@ class MemberChangesTest {
                     if (operation.equals("leader.transfer")) {
                         heirs.add(json.utf8());
                     }
-                    return CompletableFuture.completedFuture(Bytes.utf8("" + answer(node, operation)));
+                    return CompletableFuture.completedFuture(Bytes.utf8("" + answer(node, operation, json.utf8())));
                 }))
                 .build()
                 .start();
@@ -109,12 +109,14 @@ class MemberChangesTest {
         servers.forEach(Server::shutdownNow);
     }
 
-    private synchronized ObjectNode answer(String node, String operation) {
+    private synchronized ObjectNode answer(String node, String operation, String arguments) {
         return switch (operation) {
             case "status" -> status(node);
             case "leader.transfer" -> transfers.remove().get();
             case "peer.remove" -> {
-                removals.add(node);
+                if (arguments.contains(new Incarnation(1).toString())) { // else it names nobody
+                    removals.add(node);
+                }
                 Optional.ofNullable(outcomes.poll()).ifPresent(Runnable::run);
                 yield DescriptorJson.object();
             }
@@ -262,7 +264,7 @@ class MemberChangesTest {
     @Test
     void whoIsBeingLetInIsTakenOutAfterwards() {
         removeThirdWhileItIsLetIn();
-        assertThat(removals).containsExactly("n1", "n1");
+        assertThat(removals).as("once, behind the look at the quorum").containsExactly("n1");
         assertThat(deletions).containsExactly("n3");
     }
 
@@ -272,7 +274,7 @@ class MemberChangesTest {
         troubles.put("n3", replica -> replica.put("leads", peers.size() == 3));
         transferEndsWith("n3", "REFUSED");
         assertThatThrownBy(this::removeThirdWhileItIsLetIn).hasMessage("as told");
-        assertThat(removals).containsExactly("n1");
+        assertThat(removals).isEmpty();
         assertThat(deletions).isEmpty();
     }
 
