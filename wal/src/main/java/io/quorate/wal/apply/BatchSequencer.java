@@ -112,6 +112,9 @@ public final class BatchSequencer {
             return new Rejected(RejectReason.GAP, "a part of a state came among other records; to be sent again");
         }
         if (record.kind() == EntryKind.DEMOTE) {
+            if (!followed.isStandby() && versions.current().featureLevel() >= VersionSupport.DIVERGENCE) {
+                followed.forgetLastChecksum();
+            }
             Optional<Rejected> objection = followed.demote(record.payload());
             return objection.isPresent() ? objection.get() : new Committed(applied(), ApplyResult.OK);
         }

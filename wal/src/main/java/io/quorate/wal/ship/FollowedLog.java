@@ -40,7 +40,8 @@ public final class FollowedLog {
     private static final int PROMOTION_BYTES = 2 * Long.BYTES + 1;
     private static final String DIVERGED =
             "the logs differ: the last entry of this standby is not the one that its primary has there,"
-                    + " and it takes no more; promote it, or remove it and create it anew";
+                    + " and it takes no more; remove it and create it anew. Or promote it: then read out the old primary and make that"
+                    + " anew, since neither 'standby rejoin' nor 'attach' knows where the two parted";
 
     private boolean standby;
     private LogHistory history;
@@ -149,6 +150,12 @@ public final class FollowedLog {
             diverged = true;
             changed = true;
         }
+    }
+
+    /** Of a primary that is to follow again: the checksum is of the last entry before its promotion, and would pass for that of its own last one. */
+    public void forgetLastChecksum() {
+        lastChecksum = 0;
+        changed = true;
     }
 
     private boolean differs(ShippedEntries shipped, Lsn applied) {

@@ -3,23 +3,38 @@ package io.quorate.wal.ship;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
+import io.quorate.wal.apply.AgreedVersions;
+import io.quorate.wal.apply.BatchSequencer;
+import io.quorate.wal.apply.SessionLimits;
+import io.quorate.wal.apply.SystemState;
+import io.quorate.wal.apply.WriterSessions;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.Fuzz;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionRange;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.ShippedState.Copy;
 import io.quorate.wal.ship.ShippedState.Range;
+import io.quorate.wal.slot.Slots;
+import io.quorate.wal.stripe.StripedObjects;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -83,6 +98,34 @@ class FollowedLogTest {
                 .isEmpty();
         restarted.promote(promotion(2));
         assertThat(restarted.standing().problem()).isEmpty();
+    }
+
+    @Test
+    void aFormerPrimaryIsNotStoppedByTheChecksumOfWhatItFollowedBefore() {
+        LogVersions versions = new LogVersions(VersionSupport.DIVERGENCE, 1);
+        AgreedVersions agreed = new AgreedVersions(
+                new VersionSupport(VersionSupport.FEATURE_LEVELS, new VersionRange(1, 1)), Optional.empty(), versions);
+        BatchSequencer sequencer = new BatchSequencer(
+                new WriterSessions(SessionLimits.FEATURE_LEVEL_1),
+                new SystemState(agreed, new Slots(), new StripedObjects(), log),
+                Lsn.ZERO,
+                0);
+        List<LogEntry> own = new ArrayList<>();
+        BiConsumer<EntryKind, Bytes> commit = (kind, payload) -> sequencer.apply(
+                new EntryBatch(
+                        new ClusterId(STANDBY), Generation.FIRST, 0, List.of(LogRecord.sessionless(kind, payload))),
+                1,
+                entry -> ApplyResult.OK,
+                own::add);
+        commit.accept(EntryKind.SHIPPED, shipped(0, entry(1, "a")).encode(Compression.NONE));
+        commit.accept(EntryKind.PROMOTE, FollowedLog.promotion(STANDBY, false));
+        commit.accept(EntryKind.DEMOTE, Bytes.EMPTY);
+
+        ShippedEntries itsLast = new ShippedEntries(log.standing().history(), 0, List.of(own.get(1), entry(3, "b")));
+        commit.accept(EntryKind.SHIPPED, itsLast.encode(Compression.NONE));
+
+        assertThat(log.standing().problem()).isEmpty();
+        assertThat(sequencer.applied()).isEqualTo(new Lsn(3));
     }
 
     @Property
