@@ -43,6 +43,7 @@ final class LogShipping implements ShardShipping {
     private final ShardContext shard;
     private final AppliedState state;
     private final ShardAppends appends;
+    private final SystemAppends system;
     private final LogTailer tailer;
     private final ShardSlots slots;
     private final PrimaryWatch primary;
@@ -50,7 +51,14 @@ final class LogShipping implements ShardShipping {
     /** Of this leader, by slot. */
     private final Map<String, Supplier<ShipProgress>> standbys = new ConcurrentHashMap<>();
 
-    LogShipping(ShardContext shard, ShardAppends appends, LogTailer tailer, ShardSlots slots, PrimaryWatch primary) {
+    LogShipping(
+            ShardContext shard,
+            ShardAppends appends,
+            LogTailer tailer,
+            ShardSlots slots,
+            PrimaryWatch primary,
+            SystemAppends system) {
+        this.system = system;
         this.shard = shard;
         this.state = shard.state();
         this.appends = appends;
@@ -235,13 +243,9 @@ final class LogShipping implements ShardShipping {
 
     @Override
     public CompletableFuture<AppendOutcome> succeed(LogHistory successor, Duration timeout) {
-        int level = state.facts().versions().featureLevel();
-        return level < VersionSupport.SUCCESSION
-                ? CompletableFuture.completedFuture(new Rejected(
-                        RejectReason.INVALID,
-                        "the log is of feature level " + level + ", and this needs " + VersionSupport.SUCCESSION
-                                + "; raise it with 'quorate shards upgrade'"))
-                : demote(FollowedLog.succession(successor, true), timeout);
+        return system.objection(VersionSupport.SUCCESSION, "successions")
+                .map(CompletableFuture::<AppendOutcome>completedFuture)
+                .orElseGet(() -> demote(FollowedLog.succession(successor, true), timeout));
     }
 
     /** What would be logged behind it is refused before: with concern ONE it would be acknowledged, and then not applied. */

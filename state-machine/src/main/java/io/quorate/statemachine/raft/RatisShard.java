@@ -117,7 +117,7 @@ final class RatisShard implements HostedShard, GroupEvents {
         metrics.gauge("slot.held.bytes", () -> slots.most(SlotStatus::heldBytes));
         this.tailer =
                 new LogTailer(view, state, committed, cold, shared.executors().readers());
-        this.shipping = new LogShipping(context, appends, tailer, slots, primary);
+        this.shipping = new LogShipping(context, appends, tailer, slots, primary, system);
         this.standstill = new StandstillWatch(view, state, health, this::parked, this::healed);
         this.agreement = new VersionAgreement(view, descriptor.groupId(), shared.peers(), state);
     }

@@ -5,6 +5,7 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.RejectReason;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Entries of the log's own that operators ask for, on the leader. Thread-safe. */
@@ -34,17 +35,24 @@ final class SystemAppends {
      * @param what it changes, in the plural
      */
     CompletableFuture<AppendOutcome> append(LogRecord record, int featureLevel, String what, Duration timeout) {
+        return objection(featureLevel, what)
+                .map(CompletableFuture::<AppendOutcome>completedFuture)
+                .orElseGet(() -> appends.appendInternal(record, timeout));
+    }
+
+    /** Why such a record is not appended; empty if the log is of its feature level. */
+    Optional<Rejected> objection(int featureLevel, String what) {
         boolean known = current; // first: the level may be raised meanwhile
         int level = state.facts().versions().featureLevel();
-        if (level < featureLevel && !known) {
-            return CompletableFuture.completedFuture(
-                    new Rejected(RejectReason.NOT_LEADER, "this replica does not lead, or only begins to"));
+        if (level >= featureLevel) {
+            return Optional.empty();
         }
-        return level < featureLevel
-                ? CompletableFuture.completedFuture(new Rejected(
-                        RejectReason.INVALID,
-                        "the log is of feature level " + level + ", and " + what + " need " + featureLevel
-                                + "; raise it with 'quorate shards upgrade'"))
-                : appends.appendInternal(record, timeout);
+        return Optional.of(
+                known
+                        ? new Rejected(
+                                RejectReason.INVALID,
+                                "the log is of feature level " + level + ", and " + what + " need " + featureLevel
+                                        + "; raise it with 'quorate shards upgrade'")
+                        : new Rejected(RejectReason.NOT_LEADER, "this replica does not lead, or only begins to"));
     }
 }
