@@ -31,7 +31,7 @@ final class BenchShipCommand implements Callable<Integer> {
             names = "--entries",
             paramLabel = "N",
             defaultValue = "1000000",
-            converter = Converters.Count.class,
+            converter = Converters.LargeCount.class,
             description = "Entries that are there when the standby comes. Default: ${DEFAULT-VALUE} entries")
     private int entries;
 

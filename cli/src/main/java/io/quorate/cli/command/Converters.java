@@ -121,6 +121,14 @@ final class Converters {
         }
     }
 
+    /** 1 to a billion. */
+    static final class LargeCount implements ITypeConverter<Integer> {
+        @Override
+        public Integer convert(String text) {
+            return (int) number(text, 1, 1 << 30);
+        }
+    }
+
     /** Bytes, 1 to 64 MiB. */
     static final class Size implements ITypeConverter<Integer> {
         @Override
