@@ -11,7 +11,6 @@ import io.quorate.wal.ship.Compression;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,18 +113,13 @@ final class ArchiveCommand extends CommandGroup {
                 description = "none, lz4 (quick) or zstd (smaller). Default: ${DEFAULT-VALUE}")
         private Compression compression;
 
-        /** Nodes have a working directory of their own. */
-        private String absolute() {
-            return place.startsWith("s3://")
-                    ? place
-                    : Path.of(place).toAbsolutePath().normalize().toString();
-        }
-
         @Override
         public void run() {
             String target;
             try {
-                target = new ArchiveTarget(absolute(), compression, flush, state, keep, maxBacklogBytes).toString();
+                target = new ArchiveTarget(
+                                ArchiveOptions.forNodes(place), compression, flush, state, keep, maxBacklogBytes)
+                        .toString();
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
             }

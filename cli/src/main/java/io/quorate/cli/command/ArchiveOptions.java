@@ -6,6 +6,7 @@ import io.quorate.wal.archive.Archive;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -45,6 +46,13 @@ final class ArchiveOptions {
         } catch (IOException e) {
             throw failure(e);
         }
+    }
+
+    /** A place as nodes are told it, which have another working directory. */
+    static String forNodes(String place) {
+        return place.startsWith("s3://")
+                ? place
+                : Path.of(place).toAbsolutePath().normalize().toString();
     }
 
     static CommandFailure failure(IOException e) {

@@ -96,7 +96,8 @@ final class RestoreCommand extends OnOneShard implements Runnable {
         Restored done = cluster()
                 .admin(
                         output()::progress,
-                        admin -> restore(new ShardRestore(admin, from, until, progress(from, until))));
+                        admin -> restore(new ShardRestore(
+                                admin, from, ArchiveOptions.forNodes(place), until, progress(from, until))));
         output().print(
                         Map.of(
                                 "shard",
@@ -144,7 +145,7 @@ final class RestoreCommand extends OnOneShard implements Runnable {
         return (applied, bytes) -> {
             if (System.nanoTime() - told[0] > Duration.ofSeconds(1).toNanos()) {
                 told[0] = System.nanoTime();
-                output().progress(bytes / 1_000_000 + " MB sent, restored up to entry " + applied + " of " + end);
+                output().progress(bytes / 1_000_000 + " MB read, restored up to entry " + applied + " of " + end);
             }
         };
     }
@@ -153,13 +154,17 @@ final class RestoreCommand extends OnOneShard implements Runnable {
         JsonNode reserved = restore.reserve(shard(), nodes, replicas);
         try {
             restore.load(reserved);
+        } catch (IOException e) {
+            throw brokeOff(e, "is not complete, and takes no writes: repeat this with --resume, or remove it");
+        }
+        try {
             return restore.open(reserved);
         } catch (IOException | AdminException e) {
-            throw new CommandFailure(
-                    ExitCode.FAILED,
-                    e.getMessage() + "; shard " + shard()
-                            + " is not complete, and takes no writes: repeat this with --resume, or remove it",
-                    e);
+            throw brokeOff(e, "is there, and may or may not take writes: repeat this with --resume, or look at it");
         }
+    }
+
+    private CommandFailure brokeOff(Exception cause, String then) {
+        return new CommandFailure(ExitCode.FAILED, cause.getMessage() + "; shard " + shard() + " " + then, cause);
     }
 }

@@ -65,7 +65,7 @@ final class NodeOperations implements AdminHandler {
     private final Map<String, Function<JsonNode, JsonNode>> reads = new TreeMap<>();
     private final Map<String, Function<JsonNode, JsonNode>> changes = new TreeMap<>();
 
-    NodeOperations(LocalNode node, ApplicationCatalog applications) {
+    NodeOperations(LocalNode node, ApplicationCatalog applications, PreloadOperations preloads) {
         this.node = node;
         this.applications = applications;
         reads.put("hello", arguments -> hello());
@@ -113,6 +113,9 @@ final class NodeOperations implements AdminHandler {
         changes.put("shards.touch", arguments -> cluster().touchShard(arguments));
         changes.put("shards.choose", arguments -> PreloadOperations.choose(new MetadataShard(metadata()), arguments));
         changes.put("preload.begin", arguments -> PreloadOperations.begin(shardsOfMeant(arguments), arguments));
+        reads.put(
+                "preload.read",
+                arguments -> preloads.read(shardsOfMeant(arguments), arguments)); // asked each second: not audited
         changes.put("preload.seal", arguments -> PreloadOperations.seal(shardsOfMeant(arguments), arguments));
         changes.put("shard.open", this::openShard);
         changes.put("shard.lead", this::leadShard);
@@ -295,7 +298,7 @@ final class NodeOperations implements AdminHandler {
             if (arguments.path("found").asBoolean()) {
                 shards().found(descriptor, ShardRecord.firstStateIn(arguments));
             } else {
-                shards().join(descriptor);
+                shards().join(descriptor, ShardRecord.firstStateIn(arguments));
             }
         } catch (IOException | IllegalArgumentException e) {
             throw new AdminException(

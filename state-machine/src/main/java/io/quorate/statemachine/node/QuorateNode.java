@@ -152,7 +152,10 @@ public final class QuorateNode implements AutoCloseable {
         this.chunkNodes = new GrpcChunkNodes(
                 () -> identity().cluster().orElseThrow(), new ChunkHosts(config.address(), config.tls()), config.tls());
         this.keeper = new StripeKeeper(chunkNodes, this::shards, this::sweepChunks);
-        this.operations = new NodeOperations(new Self(), config.applications());
+        this.operations = new NodeOperations(
+                new Self(),
+                config.applications(),
+                new PreloadOperations(config.shipping().archives()));
         this.nodes = new AdminClient(config.tls());
         this.reconciler = new ShardReconciler(nodes);
         this.standing = new StandingWatch(identity().peer(), config.address(), run, config.tls(), System::nanoTime);

@@ -3,6 +3,8 @@ package io.quorate.statemachine.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.raft.DaemonThreads;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveReading.Stage;
 import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.statemachine.ship.ArchiveRestore.Progress;
 import io.quorate.statemachine.ship.ArchiveRestore.Until;
@@ -11,6 +13,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
@@ -30,12 +34,16 @@ import java.util.concurrent.Executors;
  * So nothing is written to a Raft log. Three steps, in their order; behind any failure all may be repeated, and go on where they were.
  *
  * <p>Invariant: all founders begin with the same state, since its fingerprint is noted in the metadata once, and a member that has sealed another
- * one founds nothing. Blocking; failures of the cluster are {@link io.quorate.statemachine.service.AdminException}s.
+ * one founds nothing. Blocking; failures of the cluster are {@link AdminException}s.
  */
 public final class ShardRestore {
+    /** Founders read their checkpoints once more, and are waited for as if at 10 MB/s. */
+    private static final long NANOS_PER_BYTE = 100;
+
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
     private final Archive archive;
+    private final String place;
     private final Until until;
     private final Progress progress;
 
@@ -47,11 +55,15 @@ public final class ShardRestore {
      */
     public record Restored(Lsn last, Lsn first) {}
 
-    /** @param progress hears of the member that is furthest behind, from one thread at a time */
-    public ShardRestore(ClusterAdmin admin, Archive archive, Until until, Progress progress) {
+    /**
+     * @param place of the archive, an absolute directory or in S3: members that find just this archive there read it by themselves, others are sent it
+     * @param progress hears of the member that is furthest behind, from one thread at a time
+     */
+    public ShardRestore(ClusterAdmin admin, Archive archive, String place, Until until, Progress progress) {
         this.admin = admin;
         this.calls = admin.calls();
         this.archive = archive;
+        this.place = place;
         // the archive may grow while it is read, and all members are to stop at one entry
         Lsn end = archive.manifest().end();
         this.until = until.lsn().compareTo(end) > 0 ? new Until(end, until.millis()) : until;
@@ -125,14 +137,37 @@ public final class ShardRestore {
     }
 
     private String load(ShardDescriptor shard, Peer member, Progress heard) throws IOException {
-        ask(shard, member, "preload.begin");
-        new ArchiveRestore(archive.another(), admin.tls(), heard).send(shard.shard(), List.of(member.address()), until);
-        return DescriptorJson.text(ask(shard, member, "preload.seal"), PreloadOperations.FIRST_STATE);
+        ObjectNode arguments = DescriptorJson.write(shard)
+                .put("peer", member.id().toString())
+                .put("place", place)
+                .put("attempt", UUID.randomUUID().toString())
+                .put("manifest", archive.manifest().identity())
+                .put("lsn", until.lsn().value())
+                .put("millis", until.millis());
+        try {
+            ask(member, "preload.begin", arguments);
+            if (!readsItself(member, arguments, heard)) {
+                new ArchiveRestore(archive.another(), admin.tls(), heard)
+                        .send(shard.shard(), List.of(member.address()), until);
+            }
+            return DescriptorJson.text(ask(member, "preload.seal", arguments), PreloadOperations.FIRST_STATE);
+        } catch (IOException | AdminException e) {
+            throw new IOException("node " + member.id().node() + ": " + e.getMessage(), e);
+        }
     }
 
-    private JsonNode ask(ShardDescriptor shard, Peer member, String operation) {
-        ObjectNode arguments =
-                DescriptorJson.write(shard).put("peer", member.id().toString());
+    /** Waits until it has; false if it does not find the archive. */
+    private boolean readsItself(Peer member, ObjectNode arguments, Progress heard) {
+        String stage;
+        do {
+            JsonNode now = ask(member, "preload.read", arguments);
+            heard.taken(now.path("applied").asLong(), now.path("bytes").asLong());
+            stage = now.path("stage").asText();
+        } while (stage.equals(Stage.READING.name()));
+        return stage.equals(Stage.DONE.name());
+    }
+
+    private JsonNode ask(Peer member, String operation, ObjectNode arguments) {
         long deadline = calls.deadline();
         return calls.eventually(
                 deadline,
@@ -147,13 +182,25 @@ public final class ShardRestore {
      * @throws IOException if it has more than was asked for
      */
     public Restored open(JsonNode reserved) throws IOException {
-        ShardDescriptor shard = ShardRecord.read((ObjectNode) reserved).descriptor();
-        JsonNode leader =
-                calls.eventually(calls.deadline(), "leader of shard " + shard.shard(), () -> calls.findLeader(shard));
-        List<String> addresses =
-                ClusterCalls.members(leader).stream().map(Peer::address).toList();
-        Lsn last = new ArchiveRestore(archive, admin.tls(), progress).send(shard.shard(), addresses, until);
-        return new Restored(
-                last, new Lsn(admin.promoteRestored(shard.shard()).path("lsn").asLong()));
+        ShardRecord record = ShardRecord.read((ObjectNode) reserved);
+        ShardDescriptor shard = record.descriptor();
+        long deadline = calls.deadline() + NANOS_PER_BYTE * archivedBytes();
+        JsonNode leader = calls.eventually(deadline, "leader of shard " + shard.shard(), () -> calls.findLeader(shard));
+        boolean promoted = record.firstState().isPresent()
+                && leader.path("life").asInt() > 0
+                && !leader.path("standby").asBoolean();
+        if (!promoted) { // else only the answer to that was lost
+            List<String> addresses =
+                    ClusterCalls.members(leader).stream().map(Peer::address).toList();
+            new ArchiveRestore(archive, admin.tls(), progress).send(shard.shard(), addresses, until);
+        }
+        long first = admin.promoteRestored(shard.shard()).path("lsn").asLong();
+        return new Restored(new Lsn(first - 1), new Lsn(first));
+    }
+
+    private long archivedBytes() {
+        return archive.manifest().path(Lsn.ZERO, until.lsn(), until.millis()).stream()
+                .mapToLong(ArchivePiece::bytes)
+                .sum();
     }
 }

@@ -23,25 +23,31 @@ import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShipAnswer;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The state that one member makes before its shard is founded: it applies what a standby would be sent, by the same code, with no consensus
- * and no log. Nothing of it is durable before {@link #seal}. Thread-safe; one call at a time, and each blocks.
+ * and no log. Nothing of it is durable before {@link #seal}. Thread-safe; records and seals one at a time, and each blocks.
  */
-final class Preload implements AutoCloseable {
+final class Preload {
     private static final Logger log = LoggerFactory.getLogger(Preload.class);
 
+    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
+
+    private final SharedUse use = new SharedUse();
+    private final AtomicBoolean storeOpen = new AtomicBoolean(true);
     private final ShardDescriptor descriptor;
     private final StateStore store;
     private final ReplicaStateMachine replica;
     /** Stands in for that of a Raft log, and stays above that of a seal. */
     private long index = FirstState.INDEX;
-    /** Why it takes nothing any more; its store is closed then. */
-    private Optional<String> ended = Optional.empty();
+    /** Why it takes nothing any more. */
+    private volatile Optional<String> ended = Optional.empty();
 
     /** @param store empty; closed with this */
     Preload(ShardDescriptor descriptor, Application application, StateStore store) {
@@ -60,7 +66,7 @@ final class Preload implements AutoCloseable {
         return descriptor;
     }
 
-    synchronized boolean hasEnded() {
+    boolean hasEnded() {
         return ended.isPresent();
     }
 
@@ -69,12 +75,14 @@ final class Preload implements AutoCloseable {
         if (record.kind() != EntryKind.SHIPPED && record.kind() != EntryKind.STATE) {
             return ShipAnswer.refused(RejectReason.INVALID, "a record of kind " + record.kind() + " is not shipped");
         }
-        if (ended.isEmpty()) {
+        if (ended.isEmpty() && use.enter()) {
             try {
                 return answer(apply(record));
             } catch (RuntimeException | Error e) { // as a replica, which parks
                 log.error("[{}] cannot be preloaded", descriptor.shard(), e);
-                end("shard " + descriptor.shard() + " cannot be preloaded: " + e.getMessage());
+                ended = Optional.of("shard " + descriptor.shard() + " cannot be preloaded: " + e.getMessage());
+            } finally {
+                use.exit();
             }
         }
         return ShipAnswer.refused(RejectReason.INVALID, ended.get());
@@ -106,9 +114,17 @@ final class Preload implements AutoCloseable {
      * @return its fingerprint
      */
     synchronized String seal(FirstState into) throws IOException {
-        if (ended.isPresent()) {
-            throw new IOException(ended.get());
+        if (ended.isPresent() || !use.enter()) {
+            throw new IOException(ended.orElseThrow());
         }
+        try {
+            return sealInto(into);
+        } finally {
+            use.exit();
+        }
+    }
+
+    private String sealInto(FirstState into) throws IOException {
         if (replica.standing().copying()) {
             throw new IOException("shard " + descriptor.shard() + " has only a part of a state");
         }
@@ -133,16 +149,15 @@ final class Preload implements AutoCloseable {
         }
     }
 
-    private void end(String why) {
-        if (ended.isEmpty()) {
-            ended = Optional.of(why);
-            store.close();
-        }
+    /** False if what is under way has not ended within seconds: the store is closed behind that. May be repeated. */
+    boolean close() {
+        ended = ended.or(() -> Optional.of("shard " + descriptor.shard() + " is not being preloaded here any more"));
+        return use.close(CLOSE_PATIENCE, this::closeStore);
     }
 
-    /** Waits for what is under way. */
-    @Override
-    public synchronized void close() {
-        end("shard " + descriptor.shard() + " is not being preloaded here any more");
+    private void closeStore() {
+        if (storeOpen.getAndSet(false)) {
+            store.close();
+        }
     }
 }

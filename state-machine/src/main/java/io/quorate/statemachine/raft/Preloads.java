@@ -7,7 +7,6 @@ import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -37,6 +36,7 @@ public final class Preloads {
         if (before != null && !before.hasEnded()) {
             return;
         }
+        end(group);
         try {
             StateStore store = config.stores().openToLoad(directory.live(group));
             open.put(group, new Preload(descriptor, config.applications().create(descriptor.application()), store));
@@ -48,14 +48,27 @@ public final class Preloads {
         }
     }
 
-    /** Applies what was sent; empty if its shard is not being preloaded here. Blocking. */
+    /**
+     * Applies what a restore has sent; empty if its shard is not being preloaded here. Blocking. A primary's leader, which names its epoch, is not
+     * heard: it would take the answer for a promise that its entries are durable.
+     */
     public Optional<ShipAnswer> take(ShipRequest request) {
         return open.values().stream()
+                .filter(preload -> request.epoch() == 0)
                 .filter(preload -> preload.descriptor().shard().equals(request.shard()))
                 .findFirst()
-                .map(preload -> disk.isFull()
-                        ? ShipAnswer.refused(RejectReason.DISK_FULL, disk.message())
-                        : preload.take(request.record()));
+                .map(preload -> take(preload, request));
+    }
+
+    /** The same for one life of the shard. */
+    public Optional<ShipAnswer> take(UUID group, ShipRequest request) {
+        return Optional.ofNullable(open.get(group)).map(preload -> take(preload, request));
+    }
+
+    private ShipAnswer take(Preload preload, ShipRequest request) {
+        return disk.isFull()
+                ? ShipAnswer.refused(RejectReason.DISK_FULL, disk.message())
+                : preload.take(request.record());
     }
 
     /**
@@ -71,7 +84,7 @@ public final class Preloads {
         try {
             return preload.seal(directory.firstState(descriptor.groupId()));
         } catch (StateStoreException e) {
-            preload.close();
+            end(descriptor.groupId());
             throw new IOException(e.getMessage(), e);
         }
     }
@@ -91,17 +104,32 @@ public final class Preloads {
         }
     }
 
-    /** Waits for what is under way; nothing if there is no such preload. */
-    void end(UUID group) {
-        Preload preload = open.get(group);
-        if (preload != null) {
-            preload.close();
-            open.remove(group);
+    /** Ends a preload of who joins instead: what it sealed stays only if the shard was founded on just that. */
+    void endKeeping(ShardDescriptor descriptor, Optional<String> fingerprint) throws IOException {
+        end(descriptor.groupId());
+        FirstState sealed = directory.firstState(descriptor.groupId());
+        if (fingerprint.isEmpty() || !fingerprint.equals(sealed.fingerprint())) {
+            sealed.delete();
         }
     }
 
+    /**
+     * Nothing if there is no such preload.
+     *
+     * @throws IOException if what is under way does not end within seconds; may be repeated
+     */
+    void end(UUID group) throws IOException {
+        Preload preload = open.get(group);
+        if (preload != null && !preload.close()) {
+            throw new IOException("shard " + preload.descriptor().shard()
+                    + " is still being written to; if that lasts, its application hangs: restart " + config.self());
+        }
+        open.remove(group);
+    }
+
+    /** A store that is still in use is closed by who uses it. */
     void close() {
         closed = true;
-        List.copyOf(open.keySet()).forEach(this::end);
+        open.values().forEach(Preload::close);
     }
 }

@@ -290,8 +290,13 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * @throws IOException if it did not work; may be repeated
      */
     public void join(ShardDescriptor descriptor) throws IOException {
+        join(descriptor, Optional.empty());
+    }
+
+    /** The same for one that was founded on a state, by its fingerprint: where this node has sealed that, it need not be sent it. */
+    public void join(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
         alone.checkNotRefused();
-        lives.join(descriptor);
+        lives.join(descriptor, firstState);
     }
 
     /** Stops serving a shard and deletes what it kept here; a no-op if it is not served. May be repeated. */

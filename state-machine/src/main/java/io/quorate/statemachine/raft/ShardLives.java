@@ -250,7 +250,7 @@ final class ShardLives implements OtherNodes.Shards {
 
     /** As {@link RatisShardHost#preload}. */
     synchronized void preload(ShardDescriptor descriptor) throws IOException {
-        checkOffered(descriptor);
+        OfferedShards.check(config, descriptor);
         checkMayFound(descriptor);
         if (!files.containsKey(descriptor.groupId())) {
             endOtherLives(descriptor);
@@ -278,10 +278,7 @@ final class ShardLives implements OtherNodes.Shards {
 
     private void checkMayFound(ShardDescriptor descriptor) throws IOException {
         ShardFile known = files.get(descriptor.groupId());
-        if (descriptor.peers().stream().noneMatch(peer -> peer.id().equals(config.self()))) {
-            throw new IOException(
-                    config.self() + " is no member of shard " + descriptor.shard() + " and cannot found it");
-        }
+        OfferedShards.checkFounder(config, descriptor);
         if (known != null && (known.state() == ShardFile.State.REMOVING || known.state() == ShardFile.State.REMOVED)) {
             throw new IOException(config.self() + " was removed from shard " + descriptor.shard() + " generation "
                     + descriptor.generation() + " and cannot found it again; add it as a peer");
@@ -293,13 +290,16 @@ final class ShardLives implements OtherNodes.Shards {
         files.put(file.descriptor().groupId(), file);
     }
 
-    /** As {@link RatisShardHost#join}. */
-    synchronized void join(ShardDescriptor descriptor) throws IOException {
+    /** As {@link RatisShardHost#join(ShardDescriptor, Optional)}. */
+    synchronized void join(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
+        if (!hasBegun(descriptor)) {
+            preloads.endKeeping(descriptor, firstState);
+        }
         open(descriptor, false);
     }
 
     private void open(ShardDescriptor descriptor, boolean founds) throws IOException {
-        checkOffered(descriptor);
+        OfferedShards.check(config, descriptor);
         ShardFile known = files.get(descriptor.groupId());
         if (known != null && known.state() == ShardFile.State.OPEN) {
             if (!served.containsKey(descriptor.groupId())) {
@@ -321,12 +321,8 @@ final class ShardLives implements OtherNodes.Shards {
         boolean resumed = known != null && known.state() == ShardFile.State.CREATING;
         ShardFile file = new ShardFile(descriptor, ShardFile.State.CREATING, resumed ? known.founds() : founds, memory);
         UUID group = descriptor.groupId();
-        preloads.end(group);
         note(file);
-        if (file.founds()) {
-            directory.firstState(group).moveTo(directory.raft(group));
-        }
-        directory.firstState(group).delete(); // who joins is sent the leader's state
+        directory.firstState(group).moveTo(directory.raft(group));
         if (!served.containsKey(group)) {
             addGroup(file, !directory.holdsGroup(group));
         }
@@ -338,18 +334,6 @@ final class ShardLives implements OtherNodes.Shards {
                 descriptor.shard(),
                 file.founds() ? "founded" : "waits to be added",
                 group);
-    }
-
-    private void checkOffered(ShardDescriptor descriptor) throws IOException {
-        if (!descriptor.cluster().equals(config.cluster())) {
-            throw new IOException("shard " + descriptor.shard() + " is of cluster " + descriptor.cluster()
-                    + ", this node is of " + config.cluster());
-        }
-        if (descriptor.peers().stream().anyMatch(peer -> !peer.role().holdsData())) {
-            throw new IOException("shard " + descriptor.shard()
-                    + " has a member without data, which Ratis would make a full voter: witnesses are not offered yet");
-        }
-        config.applications().create(descriptor.application());
     }
 
     /** A shard has one life at a time: what is left here of an earlier one goes before a later one begins, and does not come back. */

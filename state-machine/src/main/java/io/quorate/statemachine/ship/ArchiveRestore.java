@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Fills a standby, or a member that is being preloaded, from an archive, up to an entry or a time. What it has already is not sent again, so that it may be repeated. Blocking. */
 public final class ArchiveRestore {
@@ -89,10 +91,20 @@ public final class ArchiveRestore {
      * @throws IOException if the archive cannot be read, or the standby does not take it
      */
     public Lsn send(ShardId standby, List<String> addresses, Until until) throws IOException {
+        return send(standby, addresses, address -> new GrpcStandbyLink(address, tls), until);
+    }
+
+    /** The same to a preload in this process. */
+    void send(ShardId standby, Supplier<StandbyLink> here, Until until) throws IOException {
+        send(standby, List.of(""), address -> here.get(), until);
+    }
+
+    private Lsn send(ShardId standby, List<String> addresses, Function<String, StandbyLink> connect, Until until)
+            throws IOException {
         StandbyLostException failure = null;
         String next = addresses.get(0);
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            try (StandbyLink link = new GrpcStandbyLink(next, tls)) {
+            try (StandbyLink link = connect.apply(next)) {
                 Sending sending = new Sending(standby, link, until);
                 Optional<String> leader = sending.begin();
                 if (leader.isPresent()) {

@@ -14,6 +14,7 @@ import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
@@ -41,7 +42,10 @@ class NodeOperationsTest {
     @BeforeEach
     void open() throws Exception {
         data = NodeDirectory.open(directory.resolve("n1"), new NodeId("n1"), new SecureRandom());
-        operations = new NodeOperations(new Waiting(), ApplicationCatalog.of(List.of(KvApplication::new)));
+        operations = new NodeOperations(
+                new Waiting(),
+                ApplicationCatalog.of(List.of(KvApplication::new)),
+                new PreloadOperations(ShippingConfig.NONE.archives()));
         lines.start();
         audit.setLevel(Level.INFO);
         audit.addAppender(lines);

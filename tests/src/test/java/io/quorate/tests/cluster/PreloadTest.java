@@ -18,6 +18,7 @@ import io.quorate.wal.ship.ShipRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -89,12 +90,29 @@ class PreloadTest {
         restart("n1"); // before any leader has written who the members are
         restart("n2").found(shard, chosen);
         cluster.awaitLeader(shard);
-        odd.join(shard);
+        odd.join(shard, chosen);
 
         assertThat(Replicas.assertEqualState(cluster, shard)).isEqualTo(new Lsn(20));
         Replicas.assertExactlyOnce(cluster.shard("n3", shard), MadeUpLog.upTo(20));
         assertThat(cluster.directory("n3").resolve("preloaded")).isEmptyDirectory();
         assertThatThrownBy(() -> odd.preload(shard)).hasMessageContaining("has begun here already");
+    }
+
+    @Test
+    void whoComesLateWithTheSameStateKeepsIt() throws IOException {
+        ShardDescriptor shard = startAll("n1", "n2", "n3");
+        Optional<String> chosen = Optional.empty();
+        for (String node : cluster.runningNodes()) {
+            chosen = seal(node, shard, MadeUpLog.shipped(1, 20));
+        }
+
+        cluster.host("n3").join(shard, chosen);
+        Replicas.assertExactlyOnce(cluster.shard("n3", shard), MadeUpLog.upTo(20));
+
+        cluster.host("n1").found(shard, chosen);
+        cluster.host("n2").found(shard, chosen);
+        cluster.leader(shard).shipping().promote(true, Duration.ofSeconds(60)).join();
+        assertThat(Replicas.assertEqualState(cluster, shard)).isEqualTo(new Lsn(21));
     }
 
     /** The checkpoint is in its place, and Ratis has not made anything of the group yet. */
@@ -124,6 +142,8 @@ class PreloadTest {
                         .orElseThrow()
                         .refusal())
                 .contains(RejectReason.INVALID);
+        ShipRequest ofAPrimary = new ShipRequest(SHARD, 3, 0, Lsn.ZERO, MadeUpLog.shipped(6, 9), false);
+        assertThat(cluster.host("n1").preloads().take(ofAPrimary)).isEmpty();
         assertThat(seal("n1", shard)).isEqualTo(five);
 
         reserve.set(Long.MAX_VALUE / 2);

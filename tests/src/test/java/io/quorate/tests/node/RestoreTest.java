@@ -19,6 +19,7 @@ import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +54,14 @@ class RestoreTest {
         });
     }
 
-    private static ShardRestore restore(ClusterAdmin admin, Archive archive, long last) {
-        return new ShardRestore(admin, archive, new Until(new Lsn(last), Long.MAX_VALUE), (lsn, bytes) -> {});
+    /** Members read the archive by themselves. */
+    private ShardRestore restore(ClusterAdmin admin, Archive archive, long last) {
+        return restore(admin, archive, "archive", last);
+    }
+
+    private ShardRestore restore(ClusterAdmin admin, Archive archive, String place, long last) {
+        Until until = new Until(new Lsn(last), Long.MAX_VALUE);
+        return new ShardRestore(admin, archive, directory.resolve(place).toString(), until, (lsn, bytes) -> {});
     }
 
     @Test
@@ -76,7 +83,14 @@ class RestoreTest {
                 nodes.start("n3");
                 assertThatThrownBy(() -> restore(admin, archive, 50).load(reserved))
                         .hasMessageContaining("ends with entry 55");
-                ShardRestore again = restore(admin, archive, 75);
+                Path away = Files.move(directory.resolve("archive/log"), directory.resolve("away"));
+                assertThatThrownBy(() -> restore(admin, MadeUpLog.archive(directory.resolve("copy"), 100), 75)
+                                .load(reserved))
+                        .as("members read the one that they find, not the command's")
+                        .hasMessageContaining("it is not there");
+                Files.move(away, directory.resolve("archive/log"));
+                MadeUpLog.archive(directory.resolve("another"), 20);
+                ShardRestore again = restore(admin, archive, "another", 75); // so it is sent
                 again.load(again.reserve(SHARD, List.of(), 3));
                 Restored done = again.open(reserved);
                 assertThat(done).isEqualTo(new Restored(new Lsn(75), new Lsn(76)));
@@ -84,6 +98,7 @@ class RestoreTest {
                 assertThatThrownBy(() -> restore(admin, archive, 80).load(reserved))
                         .as("by who has not heard of that")
                         .hasMessageContaining("has begun here already");
+                assertThat(again.open(reserved)).as("where the answer was lost").isEqualTo(done);
                 assertServes(nodes);
             }
         }

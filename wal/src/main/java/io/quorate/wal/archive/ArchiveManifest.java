@@ -223,6 +223,11 @@ public record ArchiveManifest(
                 + times.of(end(), end) + ")";
     }
 
+    /** Version and checksum: the same for whoever has read the same. */
+    public String identity() {
+        return version + "/" + encode().crc32c();
+    }
+
     /** The form that {@link #decode} reads. */
     Bytes encode() {
         StringBuilder text = new StringBuilder();

@@ -141,7 +141,7 @@ public final class ShipBenchmark {
                 admin.removeShard(new ShardId(copy(round - 1)));
             }
             progress.accept("round " + round + "/" + load.rounds());
-            Restore restore = restore(admin, archive);
+            Restore restore = restore(admin, archive, directory.resolve(ARCHIVE));
             double ship = resume(admin, copy(round));
             rounds.add(new Round(
                     ship,
@@ -152,9 +152,10 @@ public final class ShipBenchmark {
         return rounds;
     }
 
-    private static Restore restore(ClusterAdmin admin, Archive archive) throws IOException {
+    private static Restore restore(ClusterAdmin admin, Archive archive, Path place) throws IOException {
         long begin = System.nanoTime();
-        ShardRestore restore = new ShardRestore(admin, archive, ArchiveRestore.Until.END, (applied, bytes) -> {});
+        ShardRestore restore = new ShardRestore(
+                admin, archive, place.toAbsolutePath().toString(), ArchiveRestore.Until.END, (applied, bytes) -> {});
         JsonNode reserved = restore.reserve(RESTORED, List.of(new NodeId("n2")), 1);
         restore.load(reserved);
         long durable = System.nanoTime();

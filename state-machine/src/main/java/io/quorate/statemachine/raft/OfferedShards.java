@@ -1,0 +1,29 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.topology.ShardDescriptor;
+import java.io.IOException;
+
+/** Which shards a host may serve at all, whatever is on its disk. */
+final class OfferedShards {
+    private OfferedShards() {}
+
+    /** @throws IllegalArgumentException if it has no such application */
+    static void check(HostConfig config, ShardDescriptor descriptor) throws IOException {
+        if (!descriptor.cluster().equals(config.cluster())) {
+            throw new IOException("shard " + descriptor.shard() + " is of cluster " + descriptor.cluster()
+                    + ", this node is of " + config.cluster());
+        }
+        if (descriptor.peers().stream().anyMatch(peer -> !peer.role().holdsData())) {
+            throw new IOException("shard " + descriptor.shard()
+                    + " has a member without data, which Ratis would make a full voter: witnesses are not offered yet");
+        }
+        config.applications().create(descriptor.application());
+    }
+
+    static void checkFounder(HostConfig config, ShardDescriptor descriptor) throws IOException {
+        if (descriptor.peers().stream().noneMatch(peer -> peer.id().equals(config.self()))) {
+            throw new IOException(
+                    config.self() + " is no member of shard " + descriptor.shard() + " and cannot found it");
+        }
+    }
+}
