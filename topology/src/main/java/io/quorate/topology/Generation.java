@@ -1,7 +1,7 @@
 package io.quorate.topology;
 
 /**
- * The life of a shard: raised by restore, standby promotion and forced recovery. A message or entry of a lower generation
+ * The life of a shard: raised each time that one of its name is made anew, as by a restore. A message or entry of a lower generation
  * changes nothing (fencing compares generation first, then epoch).
  *
  * @param value from 1

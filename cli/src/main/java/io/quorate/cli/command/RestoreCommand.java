@@ -83,6 +83,7 @@ final class RestoreCommand extends OnOneShard implements Runnable {
 
     @Override
     public void run() {
+        cluster().tls(); // wrong options are named before anything is read
         Archive from = archive.open(place);
         ArchiveRestore.Until until = reachable(from.manifest());
         boolean exists = cluster().admin(output()::progress, this::exists);
@@ -160,6 +161,9 @@ final class RestoreCommand extends OnOneShard implements Runnable {
         try {
             return restore.open(reserved);
         } catch (IOException | AdminException e) {
+            if (e instanceof AdminException refusal && refusal.error().equals(ShardRestore.COMPLETE)) {
+                throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
+            }
             throw brokeOff(e, "is there, and may or may not take writes: repeat this with --resume, or look at it");
         }
     }

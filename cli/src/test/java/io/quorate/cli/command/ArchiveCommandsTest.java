@@ -159,6 +159,8 @@ class ArchiveCommandsTest {
                     .contains("object log/", "--resume");
             Files.move(directory.resolve("away"), there.resolve("log"));
             run(restore + " --resume");
+            assertThat(CommandRun.of((restore + " --resume").split(" ")).status())
+                    .isEqualTo(ExitCode.REFUSED.status());
 
             assertThat(run("kv get again early" + at).out().strip()).isEqualTo("yes");
             assertThat(run("kv get again k" + at).out().strip()).isEqualTo("two");

@@ -112,10 +112,8 @@ final class NodeOperations implements AdminHandler {
         changes.put("shards.members", arguments -> cluster().noteMembers(arguments));
         changes.put("shards.touch", arguments -> cluster().touchShard(arguments));
         changes.put("shards.choose", arguments -> PreloadOperations.choose(new MetadataShard(metadata()), arguments));
-        changes.put("preload.begin", arguments -> PreloadOperations.begin(shardsOfMeant(arguments), arguments));
-        reads.put(
-                "preload.read",
-                arguments -> preloads.read(shardsOfMeant(arguments), arguments)); // asked each second: not audited
+        changes.put("preload.begin", arguments -> preloads.begin(shardsOfMeant(arguments), arguments));
+        reads.put("preload.look", preloads::look);
         changes.put("preload.seal", arguments -> PreloadOperations.seal(shardsOfMeant(arguments), arguments));
         changes.put("shard.open", this::openShard);
         changes.put("shard.lead", this::leadShard);

@@ -35,22 +35,11 @@ final class PreloadOperations {
         this.archives = archives;
     }
 
-    /** On a member: what is shipped to this shard is applied from now on. */
-    static JsonNode begin(RatisShardHost host, JsonNode arguments) {
-        ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
-        try {
-            host.preload(descriptor);
-            return DescriptorJson.object();
-        } catch (IOException | IllegalArgumentException e) {
-            throw failed(descriptor, e);
-        }
-    }
-
     /**
-     * On a member, with {@code {place, attempt, manifest, lsn, millis}}: it reads the archive by itself, in place of an earlier attempt. Answers within
-     * a second with {@code {stage, applied, bytes}}, and is called again while that is {@code READING}.
+     * On a member, with {@code {place, attempt, manifest, lsn, millis}}: what is shipped to this shard is applied from now on, and the member tries to
+     * read the archive by itself, in place of an earlier attempt.
      */
-    JsonNode read(RatisShardHost host, JsonNode arguments) {
+    JsonNode begin(RatisShardHost host, JsonNode arguments) {
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
         String place = DescriptorJson.text(arguments, "place");
         Order order = DescriptorJson.parse(() -> new Order(
@@ -60,28 +49,34 @@ final class PreloadOperations {
                 new Until(
                         new Lsn(arguments.path("lsn").asLong()),
                         arguments.path("millis").asLong())));
-        ArchiveReading reading = readings.compute(descriptor.groupId(), (group, before) -> {
-            if (before != null && before.order().equals(order)) {
-                return before;
-            }
+        try {
+            host.preload(descriptor);
+        } catch (IOException | IllegalArgumentException e) {
+            throw failed(descriptor, e);
+        }
+        readings.compute(descriptor.groupId(), (group, before) -> {
             Optional.ofNullable(before).ifPresent(ArchiveReading::cancel);
             return new ArchiveReading(order, () -> archives.apply(place), request -> host.preloads()
                     .take(group, request));
         });
-        Stage stage = Stage.DONE;
-        try {
-            stage = reading.await(LOOK);
-            return DescriptorJson.object()
-                    .put("stage", stage.name())
-                    .put("applied", reading.applied())
-                    .put("bytes", reading.bytes());
-        } catch (IOException e) {
-            throw failed(descriptor, e);
-        } finally {
-            if (stage != Stage.READING) {
-                readings.remove(descriptor.groupId(), reading);
-            }
+        return DescriptorJson.object();
+    }
+
+    /** On a member, with {@code {attempt}}: how far its reading is, as {@code {stage, applied, bytes}}; waits up to a second for its end. */
+    JsonNode look(JsonNode arguments) {
+        UUID group = DescriptorJson.readDescriptor(arguments).groupId();
+        ArchiveReading reading = readings.get(group);
+        if (reading == null || !reading.order().attempt().equals(DescriptorJson.text(arguments, "attempt"))) {
+            return DescriptorJson.object().put("stage", Stage.GIVEN_UP.name());
         }
+        Stage stage = reading.await(LOOK);
+        if (stage != Stage.READING) {
+            readings.remove(group, reading);
+        }
+        return DescriptorJson.object()
+                .put("stage", stage.name())
+                .put("applied", reading.applied())
+                .put("bytes", reading.bytes());
     }
 
     /** On a member: makes that durable, and answers with its fingerprint. */

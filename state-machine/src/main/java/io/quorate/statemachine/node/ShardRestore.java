@@ -37,6 +37,9 @@ import java.util.concurrent.Executors;
  * one founds nothing. Blocking; failures of the cluster are {@link AdminException}s.
  */
 public final class ShardRestore {
+    /** Name of the error where an earlier restore has ended. */
+    public static final String COMPLETE = "COMPLETE";
+
     /** Founders read their checkpoints once more, and are waited for as if at 10 MB/s. */
     private static final long NANOS_PER_BYTE = 100;
 
@@ -156,15 +159,23 @@ public final class ShardRestore {
         }
     }
 
-    /** Waits until it has; false if it does not find the archive. */
+    /** Waits until it has; false if it gives up, or gets no further for as long as a call may take, as on a file system that hangs. */
     private boolean readsItself(Peer member, ObjectNode arguments, Progress heard) {
-        String stage;
-        do {
-            JsonNode now = ask(member, "preload.read", arguments);
-            heard.taken(now.path("applied").asLong(), now.path("bytes").asLong());
-            stage = now.path("stage").asText();
-        } while (stage.equals(Stage.READING.name()));
-        return stage.equals(Stage.DONE.name());
+        long deadline = calls.deadline();
+        long bytes = 0;
+        while (!ClusterCalls.remaining(deadline).isZero()) {
+            JsonNode now = ask(member, "preload.look", arguments);
+            String stage = now.path("stage").asText();
+            if (!stage.equals(Stage.READING.name())) {
+                return stage.equals(Stage.DONE.name());
+            }
+            if (now.path("bytes").asLong() > bytes) {
+                bytes = now.path("bytes").asLong();
+                deadline = calls.deadline();
+                heard.taken(now.path("applied").asLong(), bytes);
+            }
+        }
+        return false;
     }
 
     private JsonNode ask(Peer member, String operation, ObjectNode arguments) {
@@ -180,22 +191,22 @@ public final class ShardRestore {
      * has left out is sent through consensus.
      *
      * @throws IOException if it has more than was asked for
+     * @throws AdminException {@link #COMPLETE} if it takes writes already
      */
     public Restored open(JsonNode reserved) throws IOException {
-        ShardRecord record = ShardRecord.read((ObjectNode) reserved);
-        ShardDescriptor shard = record.descriptor();
+        ShardDescriptor shard = ShardRecord.read((ObjectNode) reserved).descriptor();
         long deadline = calls.deadline() + NANOS_PER_BYTE * archivedBytes();
         JsonNode leader = calls.eventually(deadline, "leader of shard " + shard.shard(), () -> calls.findLeader(shard));
-        boolean promoted = record.firstState().isPresent()
-                && leader.path("life").asInt() > 0
-                && !leader.path("standby").asBoolean();
-        if (!promoted) { // else only the answer to that was lost
-            List<String> addresses =
-                    ClusterCalls.members(leader).stream().map(Peer::address).toList();
-            new ArchiveRestore(archive, admin.tls(), progress).send(shard.shard(), addresses, until);
+        if (leader.path("life").asInt() > 0 && !leader.path("standby").asBoolean()) {
+            throw new AdminException(
+                    COMPLETE,
+                    "shard " + shard.shard() + " is complete and takes writes: there is nothing to go on with");
         }
-        long first = admin.promoteRestored(shard.shard()).path("lsn").asLong();
-        return new Restored(new Lsn(first - 1), new Lsn(first));
+        List<String> addresses =
+                ClusterCalls.members(leader).stream().map(Peer::address).toList();
+        Lsn last = new ArchiveRestore(archive, admin.tls(), progress).send(shard.shard(), addresses, until);
+        return new Restored(
+                last, new Lsn(admin.promoteRestored(shard.shard()).path("lsn").asLong()));
     }
 
     private long archivedBytes() {

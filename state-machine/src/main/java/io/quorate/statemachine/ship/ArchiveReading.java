@@ -47,8 +47,8 @@ public final class ArchiveReading {
     public enum Stage {
         READING,
         DONE,
-        /** This node does not find that archive: nothing was read, and it has to be sent. */
-        OUT_OF_REACH
+        /** This node does not find that archive, or failed at it: the rest has to be sent, which says what is wrong if that fails, too. */
+        GIVEN_UP
     }
 
     /**
@@ -65,26 +65,15 @@ public final class ArchiveReading {
 
     private Stage read(Supplier<ArchiveStore> store, Function<ShipRequest, Optional<ShipAnswer>> preloads)
             throws IOException {
-        Optional<Archive> archive = find(store);
-        if (archive.isEmpty()) {
-            return Stage.OUT_OF_REACH;
-        }
-        ArchiveRestore restore = new ArchiveRestore(archive.get(), Optional.empty(), (lsn, read) -> {
+        Archive archive = Archive.find(store.get())
+                .filter(found -> found.manifest().identity().equals(order.manifest()))
+                .orElseThrow(() -> new IOException("it is not there, or has another manifest"));
+        ArchiveRestore restore = new ArchiveRestore(archive, Optional.empty(), (lsn, read) -> {
             applied = lsn;
             bytes = read;
         });
         restore.send(order.shard(), () -> linkTo(preloads), order.until());
         return Stage.DONE;
-    }
-
-    private Optional<Archive> find(Supplier<ArchiveStore> store) {
-        try {
-            return Archive.find(store.get())
-                    .filter(found -> found.manifest().identity().equals(order.manifest()));
-        } catch (IOException | RuntimeException e) {
-            log.info("[{}] its archive cannot be read here, and is to be sent: {}", order.shard(), e.toString());
-            return Optional.empty();
-        }
     }
 
     private StandbyLink linkTo(Function<ShipRequest, Optional<ShipAnswer>> preloads) {
@@ -111,12 +100,8 @@ public final class ArchiveReading {
         return order;
     }
 
-    /**
-     * Waits for its end.
-     *
-     * @throws IOException if it failed, or was cancelled
-     */
-    public Stage await(Duration atMost) throws IOException {
+    /** Waits for its end. */
+    public Stage await(Duration atMost) {
         try {
             return task.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
@@ -124,10 +109,9 @@ public final class ArchiveReading {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Stage.READING;
-        } catch (CancellationException e) {
-            throw new IOException("another restore of this shard has begun", e);
-        } catch (ExecutionException e) {
-            throw new IOException(e.getCause().getMessage(), e.getCause());
+        } catch (CancellationException | ExecutionException e) {
+            log.info("[{}] its archive is not read here, and is to be sent: {}", order.shard(), e.toString());
+            return Stage.GIVEN_UP;
         }
     }
 

@@ -54,7 +54,6 @@ class RestoreTest {
         });
     }
 
-    /** Members read the archive by themselves. */
     private ShardRestore restore(ClusterAdmin admin, Archive archive, long last) {
         return restore(admin, archive, "archive", last);
     }
@@ -83,14 +82,12 @@ class RestoreTest {
                 nodes.start("n3");
                 assertThatThrownBy(() -> restore(admin, archive, 50).load(reserved))
                         .hasMessageContaining("ends with entry 55");
-                Path away = Files.move(directory.resolve("archive/log"), directory.resolve("away"));
-                assertThatThrownBy(() -> restore(admin, MadeUpLog.archive(directory.resolve("copy"), 100), 75)
-                                .load(reserved))
-                        .as("members read the one that they find, not the command's")
+                Archive hollow = MadeUpLog.archive(directory.resolve("hollow"), 100);
+                Files.move(directory.resolve("hollow/log"), directory.resolve("away"));
+                assertThatThrownBy(() -> restore(admin, hollow, "hollow", 75).load(reserved))
                         .hasMessageContaining("it is not there");
-                Files.move(away, directory.resolve("archive/log"));
-                MadeUpLog.archive(directory.resolve("another"), 20);
-                ShardRestore again = restore(admin, archive, "another", 75); // so it is sent
+                ShardRestore again =
+                        restore(admin, archive, "hollow", 75); // members fail at it, and are sent the whole one
                 again.load(again.reserve(SHARD, List.of(), 3));
                 Restored done = again.open(reserved);
                 assertThat(done).isEqualTo(new Restored(new Lsn(75), new Lsn(76)));
@@ -98,7 +95,9 @@ class RestoreTest {
                 assertThatThrownBy(() -> restore(admin, archive, 80).load(reserved))
                         .as("by who has not heard of that")
                         .hasMessageContaining("has begun here already");
-                assertThat(again.open(reserved)).as("where the answer was lost").isEqualTo(done);
+                assertThatThrownBy(() -> again.open(reserved)).hasMessageContaining("is complete and takes writes");
+                ShardRestore byMembers = restore(admin, hollow, "archive", 20);
+                byMembers.load(byMembers.reserve(new ShardId("s2"), List.of(), 1));
                 assertServes(nodes);
             }
         }
