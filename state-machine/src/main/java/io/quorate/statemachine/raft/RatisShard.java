@@ -282,7 +282,6 @@ final class RatisShard implements HostedShard, GroupEvents {
     /** This replica leads and has applied what earlier leaders committed. */
     @Override
     public void leaderReady() {
-        system.leaderReady();
         appends.leaderReady();
     }
 
@@ -303,7 +302,6 @@ final class RatisShard implements HostedShard, GroupEvents {
 
     @Override
     public void leaderLost() {
-        system.leaderLost();
         appends.leaderLost();
         view.leader().map(Peer::address).ifPresent(shared.nodes()::watch);
     }

@@ -26,11 +26,15 @@ import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
  * concern is met. Thread-safe.
  */
 final class ShardAppends {
+    /** In place of a refusal for good, by a state that the log may have left behind. */
+    static final Rejected NOT_CURRENT = new Rejected(RejectReason.NOT_LEADER, "this replica does not lead, or only begins to");
+
     private final ShardContext shard;
     private final RaftView view;
     private final NodeContext node;
     private final ConcernWaiter concerns;
     private final RaftBatcher batcher;
+    private volatile boolean current;
     private volatile boolean becomesStandby;
     private volatile Optional<Rejected> backPressure = Optional.empty();
     private final AwaitedStandbys standbys;
@@ -107,12 +111,21 @@ final class ShardAppends {
     }
 
     private Optional<Rejected> following() {
-        return becomesStandby || shard.state().facts().standing().standby()
-                ? Optional.of(new Rejected(
+        boolean known = current; // first: a promotion may be applied meanwhile
+        if (!becomesStandby && !shard.state().facts().standing().standby()) {
+            return Optional.empty();
+        }
+        return Optional.of(known
+                ? new Rejected(
                         RejectReason.STANDBY,
                         "shard " + shard.descriptor().shard()
-                                + " is a standby, which takes the entries of its primary only, until it is promoted"))
-                : Optional.empty();
+                                + " is a standby, which takes the entries of its primary only, until it is promoted")
+                : NOT_CURRENT);
+    }
+
+    /** Whether this replica leads and has applied what earlier leaders committed. */
+    boolean isCurrent() {
+        return current;
     }
 
     /** Appends a record of the log's own. */
@@ -250,11 +263,13 @@ final class ShardAppends {
 
     /** This replica has become ready to lead. */
     void leaderReady() {
+        current = true;
         node.executors().workers().execute(batcher::pump);
     }
 
     /** Leadership went elsewhere: what waits here is certainly not in the log. */
     void leaderLost() {
+        current = false;
         node.executors()
                 .workers()
                 .execute(() -> batcher.rejectQueued(RejectReason.NOT_LEADER, "this replica does not lead (any more)"));

@@ -106,10 +106,10 @@ final class ShardReads {
         if (consistency instanceof ReadConsistency.Session session) {
             return applied(session.atLeast(), deadlineNanos);
         }
-        if (state.facts().standing().standby()) {
-            return asStandby(consistency);
-        }
         if (consistency instanceof ReadConsistency.BoundedStaleness bounded) {
+            if (state.facts().standing().standby()) {
+                return asStandby(bounded);
+            }
             long fresh = freshAsOfNanos.get();
             boolean within = fresh != NEVER
                     && System.nanoTime() - fresh <= bounded.bound().toNanos();
@@ -130,13 +130,8 @@ final class ShardReads {
     }
 
     /** What the primary has is not known here, but how long ago all of it was here may be. */
-    private CompletableFuture<Void> asStandby(ReadConsistency consistency) {
+    private CompletableFuture<Void> asStandby(ReadConsistency.BoundedStaleness bounded) {
         String name = "shard " + shard.descriptor().shard() + " is a standby";
-        if (!(consistency instanceof ReadConsistency.BoundedStaleness bounded)) {
-            throw new ReadUnavailableException(
-                    RejectReason.STANDBY,
-                    name + ", which may lack what its primary has acknowledged; ask for bounded staleness or less");
-        }
         if (!shard.view().leads()) {
             throw new ReadUnavailableException(
                     RejectReason.NOT_LEADER, name + ", and only its leader knows how old it is");
@@ -164,11 +159,11 @@ final class ShardReads {
                         began, (known, seen) -> known == NEVER || seen - known > 0 ? seen : known));
     }
 
-    /** It may have become a standby before the read, and this replica may have learned that only now. */
+    /** Only a replica that has caught up knows: the shard may have been promoted, or demoted, just before the read. */
     private void checkPrimary() {
         if (state.facts().standing().standby()) {
             throw new ReadUnavailableException(
-                    RejectReason.STANDBY, "shard " + shard.descriptor().shard() + " has become a standby");
+                    RejectReason.STANDBY, "shard " + shard.descriptor().shard() + " is a standby, which may lack what its primary has acknowledged; ask for bounded staleness or less");
         }
     }
 

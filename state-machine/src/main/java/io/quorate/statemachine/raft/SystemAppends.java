@@ -12,20 +12,10 @@ import java.util.concurrent.CompletableFuture;
 final class SystemAppends {
     private final AppliedState state;
     private final ShardAppends appends;
-    /** Whether this replica leads and has applied what earlier leaders committed: before that its feature level may be an old one. */
-    private volatile boolean current;
 
     SystemAppends(AppliedState state, ShardAppends appends) {
         this.state = state;
         this.appends = appends;
-    }
-
-    void leaderReady() {
-        current = true;
-    }
-
-    void leaderLost() {
-        current = false;
     }
 
     /**
@@ -42,7 +32,7 @@ final class SystemAppends {
 
     /** Why such a record is not appended; empty if the log is of its feature level. */
     Optional<Rejected> objection(int featureLevel, String what) {
-        boolean known = current; // first: the level may be raised meanwhile
+        boolean known = appends.isCurrent(); // first: the level may be raised meanwhile
         int level = state.facts().versions().featureLevel();
         if (level >= featureLevel) {
             return Optional.empty();
@@ -53,6 +43,6 @@ final class SystemAppends {
                                 RejectReason.INVALID,
                                 "the log is of feature level " + level + ", and " + what + " need " + featureLevel
                                         + "; raise it with 'quorate shards upgrade'")
-                        : new Rejected(RejectReason.NOT_LEADER, "this replica does not lead, or only begins to"));
+                        : ShardAppends.NOT_CURRENT);
     }
 }

@@ -1,5 +1,8 @@
 package io.quorate.tests.cluster;
 
+import io.quorate.wal.ship.ShipRequest;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -38,6 +41,10 @@ class ReplayingLeaderTest {
                 .join();
     }
 
+    private static AppendOutcome append(HostedShard leader) {
+        return leader.append(StandbyPair.record("own"), WriteConcern.MAJORITY, PATIENCE).join();
+    }
+
     private static boolean isRejected(AppendOutcome outcome, RejectReason reason) {
         return outcome instanceof Rejected rejected && rejected.reason() == reason;
     }
@@ -48,8 +55,7 @@ class ReplayingLeaderTest {
                 directory, List.of(() -> new Ledger(entry -> mayApply.join())), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             HostedShard before = cluster.leader(shard);
-            before.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8("first")), WriteConcern.MAJORITY, PATIENCE)
-                    .join();
+            append(before);
             await("a level that is too low indeed")
                     .atMost(PATIENCE)
                     .until(() -> isRejected(createSlot(before), RejectReason.INVALID));
@@ -67,6 +73,33 @@ class ReplayingLeaderTest {
                 mayApply.complete(null);
             }
             await().atMost(PATIENCE).until(() -> createSlot(cluster.leader(shard)) instanceof Committed);
+        }
+    }
+
+    @Test
+    void aPromotedShardIsNotTakenForTheStandbyThatItWas() {
+        try (InProcessCluster cluster = new InProcessCluster(
+                directory, List.of(() -> new Ledger(entry -> mayApply.join())), UnaryOperator.identity())) {
+            ShardDescriptor shard = cluster.foundStandby(1, "s1", Ledger.NAME);
+            HostedShard before = cluster.leader(shard);
+            await("a standby indeed").atMost(PATIENCE).until(() -> isRejected(append(before), RejectReason.STANDBY));
+            before.shipping().follow(new ShipRequest(shard.shard(), 0, Lsn.ZERO, MadeUpLog.shipped(1, 1)), PATIENCE).join();
+            before.shipping().promote(false, PATIENCE).join();
+            cluster.stop("n1");
+            mayApply = new CompletableFuture<>();
+            CompletableFuture<Lsn> read;
+            try {
+                cluster.start("n1");
+                HostedShard replaying = cluster.leader(shard);
+
+                assertThat(replaying.shipping().standing().standby()).isTrue();
+                assertThat(append(replaying)).matches(outcome -> isRejected(outcome, RejectReason.NOT_LEADER));
+                read = replaying.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE);
+            } finally {
+                mayApply.complete(null);
+            }
+            assertThat(read.handle((lsn, failure) -> String.valueOf(failure)).join()).doesNotContain("standby");
+            await().atMost(PATIENCE).until(() -> append(cluster.leader(shard)) instanceof Committed);
         }
     }
 }
