@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * What a shard is: identity, the application that its entries are applied by, and its members at creation. The members in
@@ -67,6 +68,24 @@ public record ShardDescriptor(
     /** The same shard with other peers. */
     public ShardDescriptor withPeers(List<Peer> others) {
         return new ShardDescriptor(cluster, shard, generation, application, applyVersion, standby, others);
+    }
+
+    /** Whether a replica that is opened with this descriptor is a witness. */
+    public boolean isWitness(PeerId peer) {
+        return peers.stream()
+                .anyMatch(named -> named.id().equals(peer) && !named.role().holdsData());
+    }
+
+    /** What a peer that joins is to be opened with: it says whether that is a witness, and names no other. */
+    public ShardDescriptor forJoining(Peer peer) {
+        Stream<Peer> withData = peers.stream().filter(named -> named.role().holdsData());
+        return withPeers((peer.role().holdsData()
+                        ? withData
+                        : Stream.concat(
+                                withData.filter(named ->
+                                        !named.id().node().equals(peer.id().node())),
+                                Stream.of(peer)))
+                .toList());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import java.util.Collections;
 import java.util.Map;
@@ -109,7 +110,8 @@ final class PeersCommand extends CommandGroup {
             footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate peers add orders 127.0.0.1:7004",
-                "  quorate peers add orders 127.0.0.1:7004 --role observer"
+                "  quorate peers add orders 127.0.0.1:7004 --role observer",
+                "  quorate peers add orders 127.0.0.1:7003 --role witness"
             })
     static final class Add extends OnShard {
         @Parameters(
@@ -127,30 +129,29 @@ final class PeersCommand extends CommandGroup {
             @Option(
                     names = "--role",
                     paramLabel = "ROLE",
-                    description = "voter, or observer: it follows, but does not vote. Default: voter")
+                    description =
+                            "voter; observer: it follows, but does not vote; or witness: it votes and keeps the log, but holds no data. Default: voter")
             private String role = "voter";
 
             @Option(names = "--observer", description = "The same as --role observer.")
             private boolean observer;
         }
 
-        private boolean votes() {
-            if (wanted.role.equals("witness")) {
-                throw new CommandFailure(
-                        ExitCode.REFUSED,
-                        "witnesses are not offered yet: Ratis has no such role, and a voter without data that comes to lead could not "
-                                + "serve; add a voter, or an observer that has no vote");
-            }
-            if (!wanted.role.equals("voter") && !wanted.role.equals("observer")) {
-                throw new CommandFailure(ExitCode.USAGE, "--role '" + wanted.role + "' is neither voter nor observer");
-            }
-            return !wanted.observer && wanted.role.equals("voter");
+        private Role role() {
+            return switch (wanted.role) {
+                case "voter" -> wanted.observer ? Role.OBSERVER : Role.VOTER;
+                case "observer" -> Role.OBSERVER;
+                case "witness" -> Role.WITNESS;
+                default ->
+                    throw new CommandFailure(
+                            ExitCode.USAGE, "--role '" + wanted.role + "' is not voter, observer or witness");
+            };
         }
 
         @Override
         public void run() {
-            boolean votes = votes();
-            change(admin -> admin.addPeer(shard(), address, votes));
+            Role role = role();
+            change(admin -> admin.addPeer(shard(), address, role));
         }
     }
 

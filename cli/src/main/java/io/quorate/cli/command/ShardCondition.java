@@ -25,7 +25,7 @@ record ShardCondition(String shard, Optional<String> stoppedBy, boolean whole, b
     static final String ILL_LEADER = "a leader with a problem";
 
     private static final String UNLED = "no leader is known";
-    private static final String VOTER = "VOTER";
+    private static final Set<String> VOTING = Set.of("VOTER", "WITNESS");
 
     ShardCondition {
         problems = List.copyOf(problems);
@@ -62,7 +62,7 @@ record ShardCondition(String shard, Optional<String> stoppedBy, boolean whole, b
             if (nodeAnswers && (led || !works)) {
                 problem.or(() -> behind).ifPresent(text -> problems.add(shard + " on " + nodeOf(id) + ": " + text));
             }
-            if (peer.path("role").asText().equals(VOTER)) {
+            if (VOTING.contains(peer.path("role").asText())) {
                 voters++;
                 able += works ? 1 : 0;
                 caughtUp += works && behind.isEmpty() ? 1 : 0;

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -111,7 +112,7 @@ final class StatusCommand implements Callable<Integer> {
     }
 
     private static String standby(JsonNode shard) {
-        if (!shard.path("standby").asBoolean()) {
+        if (!shard.path("standby").asBoolean() || role(shard).equals("witness")) {
             return "";
         }
         return shard.path("copying").asBoolean() ? "  standby, receives the state of its primary" : "  standby";
@@ -123,7 +124,8 @@ final class StatusCommand implements Callable<Integer> {
         }
         for (JsonNode peer : shard.path("peers")) {
             if (peer.path("id").asText().equals(shard.path("self").asText())) {
-                return peer.path("role").asText().equals("VOTER") ? "follower" : "observer";
+                String role = peer.path("role").asText();
+                return role.equals("VOTER") ? "follower" : role.toLowerCase(Locale.ROOT);
             }
         }
         return "joining";

@@ -110,19 +110,14 @@ public record TopologyFile(Optional<Long> version, Topology topology) {
         if (anywhere.isEmpty()) {
             members(section, "voters", Role.VOTER, members);
         }
+        members(section, "witnesses", Role.WITNESS, members);
         int voters = anywhere.map(Long::intValue).orElse(members.size());
         members(section, "observers", Role.OBSERVER, members);
-        if (section.names().contains("witnesses")) {
-            section.optional("witnesses", text -> text);
-            section.problem(
-                    section.lineOf("witnesses"),
-                    "witnesses are not offered: Ratis has no such role; 'peers add --help' says more");
-        }
         boolean standby = section.flag("standby", false);
         Optional<Redundancy> redundancy = section.optional("redundancy", Redundancy::parse);
         section.refuseTheRest();
         if (anywhere.isPresent() && !members.isEmpty()) {
-            section.problem(section.lineOf("observers"), "where observers are named, name the voters, too");
+            section.problem(section.lineOf("voters"), "where observers or witnesses are named, name the voters, too");
             return Optional.empty();
         }
         if (voters < 1) {

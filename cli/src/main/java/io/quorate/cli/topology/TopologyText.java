@@ -55,7 +55,7 @@ public final class TopologyText {
         form.application()
                 .ifPresent(name ->
                         text.append("    application: ").append(word(name)).append('\n'));
-        for (Role role : List.of(Role.VOTER, Role.OBSERVER)) {
+        for (Role role : Role.values()) {
             List<NodeId> members = form.members().entrySet().stream()
                     .filter(member -> member.getValue() == role)
                     .map(Map.Entry::getKey)
@@ -63,7 +63,7 @@ public final class TopologyText {
             if (!members.isEmpty()) {
                 text.append("    ")
                         .append(role.name().toLowerCase(Locale.ROOT))
-                        .append("s: ")
+                        .append(role == Role.WITNESS ? "es: " : "s: ")
                         .append(words(members))
                         .append('\n');
             }

@@ -138,11 +138,30 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void aWitnessIsRefusedAndSoIsARoleThatDoesNotExist() throws IOException {
+    void aWitnessVotesAndIsNeitherLeaderNorTheLastMember() throws IOException {
         String node = cluster.nodes().address(3);
-        assertFails(
-                ExitCode.REFUSED, "witnesses are not offered yet", "peers", "add", "orders", node, "--role", "witness");
-        assertFails(ExitCode.USAGE, "neither voter nor observer", "peers", "add", "orders", node, "--role", "king");
+        assertFails(ExitCode.USAGE, "not voter, observer or witness", "peers", "add", "orders", node, "--role", "king");
+        assertFails(ExitCode.REFUSED, "is no witness of", "peers", "add", "orders", node, "--role", "witness");
+        assertFails(ExitCode.REFUSED, "has no witness", "peers", "add", "meta", node, "--role", "witness");
+        json(ExitCode.OK, "shards", "create", "pair", "--nodes", "n1,n2");
+        json(ExitCode.OK, "kv", "put", "pair", "key", "before");
+        json(ExitCode.OK, "peers", "add", "pair", node, "--role", "witness");
+        assertThat(json(ExitCode.OK, "peers", "add", "pair", node, "--role", "witness")
+                        .findValuesAsText("role"))
+                .containsExactlyInAnyOrder("VOTER", "VOTER", "WITNESS");
+        assertThat(run("status").out()).containsPattern("pair +witness");
+        assertThat(run("topology", "show").out()).contains("witnesses: [n3]");
+        assertFails(ExitCode.REFUSED, "is a witness of", "peers", "promote", "pair", "n3");
+        assertFails(ExitCode.REFUSED, "that holds data", "leader", "transfer", "pair", "n3");
+
+        json(ExitCode.OK, "peers", "remove", "pair", "n1");
+        json(ExitCode.OK, "kv", "put", "pair", "key", "with the witness");
+        assertFails(ExitCode.REFUSED, "its witness only", "peers", "remove", "pair", "n2");
+        json(ExitCode.OK, "peers", "remove", "pair", "n3");
+        json(ExitCode.OK, "peers", "add", "pair", node);
+        json(ExitCode.OK, "peers", "remove", "pair", "n2");
+        assertThat(run("kv", "get", "pair", "key").out()).contains("with the witness");
+        json(ExitCode.OK, "shards", "remove", "pair", "--yes");
     }
 
     @Test

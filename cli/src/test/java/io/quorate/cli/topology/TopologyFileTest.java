@@ -86,7 +86,7 @@ class TopologyFileTest {
                 "shards: {a: {voters: [n1, n1]}} | node n1 is named a second time",
                 "shards: {a: {voters: [n1], observers: [n1]}} | node n1 is named a second time",
                 "shards: {a: {voters: 2, observers: [n1]}} | name the voters, too",
-                "shards: {a: {voters: [n1], witnesses: [n2]}} | witnesses are not offered",
+                "shards: {a: {voters: [n1], witnesses: [n2, n3]}} | one witness at most",
                 "shards: {a: {voters: 3, redundancy: raid7}} | 'shards.a.redundancy'",
                 "shards: {a: {voters: 3, votes: 3}} | unknown key 'shards.a.votes'; did you mean 'shards.a.voters'?",
                 "routes: {r: a} | 'routes.r': a route has 'hash' or 'ranges' below it",

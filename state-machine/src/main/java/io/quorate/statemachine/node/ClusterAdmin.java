@@ -7,6 +7,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -336,7 +337,12 @@ public final class ClusterAdmin implements AutoCloseable {
      * @param vote false to leave it an observer
      */
     public void addPeer(ShardId shard, String address, boolean vote) {
-        members.add(shard, address, vote);
+        addPeer(shard, address, vote ? Role.VOTER : Role.OBSERVER);
+    }
+
+    /** The same in any role. A shard has one witness at most, and the metadata shard none. */
+    public void addPeer(ShardId shard, String address, Role role) {
+        members.add(shard, address, role);
     }
 
     /** Makes an observer of a shard a voter, once it has caught up. */
@@ -354,17 +360,22 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** Makes a checkpoint on every member that can be reached; LSN by node. */
     public Map<String, JsonNode> checkpoint(ShardId shard) {
-        return onEachMember(shard, "checkpoint");
+        return onEach(ClusterCalls.members(leader(shard)), shard, "checkpoint");
     }
 
-    /** State digests of every member that can be reached, by node. */
+    /** State digests of every member with data that can be reached, by node. */
     public Map<String, JsonNode> digests(ShardId shard) {
-        return onEachMember(shard, "digest");
+        return onEach(
+                ClusterCalls.members(leader(shard)).stream()
+                        .filter(peer -> peer.role().holdsData())
+                        .toList(),
+                shard,
+                "digest");
     }
 
-    private Map<String, JsonNode> onEachMember(ShardId shard, String operation) {
+    private Map<String, JsonNode> onEach(List<Peer> peers, ShardId shard, String operation) {
         Map<String, JsonNode> answers = new TreeMap<>();
-        for (Peer peer : ClusterCalls.members(leader(shard))) {
+        for (Peer peer : peers) {
             JsonNode answer;
             try {
                 answer = calls.call(

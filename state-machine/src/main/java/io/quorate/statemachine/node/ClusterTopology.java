@@ -122,7 +122,7 @@ public final class ClusterTopology {
         } else if (step instanceof Step.Create create) {
             create(create);
         } else if (step instanceof Step.Add add) {
-            admin.addPeer(add.shard(), address(add.node()), add.role().votes());
+            admin.addPeer(add.shard(), address(add.node()), add.role());
         } else if (step instanceof Step.Remove remove) {
             admin.removePeer(remove.shard(), remove.node());
         } else if (step instanceof Step.Stripe stripe) {
@@ -138,14 +138,15 @@ public final class ClusterTopology {
         Shard form = create.form();
         List<NodeId> voters = new ArrayList<>();
         form.members().forEach((node, role) -> {
-            if (role.votes()) {
+            if (role == Role.VOTER) {
                 voters.add(node);
             }
         });
+        int replicas = voters.isEmpty() ? form.voters() : voters.size();
         if (form.standby()) {
-            admin.createStandby(create.shard(), create.application(), voters, form.voters());
+            admin.createStandby(create.shard(), create.application(), voters, replicas);
         } else {
-            admin.createShard(create.shard(), create.application(), voters, form.voters());
+            admin.createShard(create.shard(), create.application(), voters, replicas);
         }
     }
 

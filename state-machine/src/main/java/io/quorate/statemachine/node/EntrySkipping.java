@@ -292,6 +292,9 @@ final class EntrySkipping {
     private void checkpointBehind(SkipRecord record, long deadline) {
         ShardId shard = record.shard().shard();
         for (Peer peer : ClusterCalls.members(calls.leader(shard, deadline))) {
+            if (!peer.role().holdsData()) {
+                continue;
+            }
             calls.eventually(deadline, peer.id().node() + " behind entry " + record.lsn(), () -> {
                 long applied = calls.statusOf(shard, peer.address())
                         .map(status -> status.path("appliedLsn").asLong())

@@ -134,32 +134,19 @@ final class MemberChanges {
 
     /**
      * Adds the node at an address to a shard: the node joins the cluster if it has not, is brought up to date as an observer (Ratis'
-     * listener), which is counted nowhere, and votes once it has caught up.
-     *
-     * @param vote false to leave it an observer
+     * listener), which is counted nowhere, and votes once it has caught up. A witness has nothing to apply, and votes once it has the log.
      */
-    void add(ShardId shard, String address, boolean vote) {
+    void add(ShardId shard, String address, Role role) {
+        if (role == Role.WITNESS && shard.equals(MetadataShard.ID)) {
+            throw new AdminException(
+                    "REFUSED", "the metadata shard is small, and has no witness: make that node a voter of it");
+        }
         long deadline = calls.deadline();
-        Peer peer = introduce(address, deadline);
+        boolean vote = role == Role.VOTER;
+        Peer peer = introduce(address, deadline).withRole(role);
         JsonNode leader = leader(shard);
         Optional<Peer> present = member(leader, peer.id().node());
-        if (present.isPresent() && !present.get().id().equals(peer.id())) {
-            throw new AdminException(
-                    NodeOperations.EARLIER_LIFE,
-                    "node " + peer.id().node() + " is a member of shard " + shard + " as "
-                            + present.get().id() + ", an earlier life of its disk, and is " + peer.id()
-                            + " now; take the earlier one out first with 'quorate peers remove'");
-        }
-        if (present.isPresent() && !present.get().address().equals(peer.address())) {
-            // Ratis keeps the address of an id, and takes a configuration of the same ids for the same configuration
-            throw new AdminException(
-                    "MOVED",
-                    "node " + peer.id().node() + " is a member of shard " + shard + " at "
-                            + present.get().address() + ", where the others look for it, and is at " + peer.address()
-                            + " now; give it its former address, or take it out with 'quorate peers remove " + shard
-                            + " "
-                            + peer.id().node() + "' and add it again with an empty data directory, as another peer");
-        }
+        present.ifPresent(member -> PeerAdmission.checkSame(shard, member, peer));
         ShardDescriptor descriptor = descriptorOf(leader);
         // before it can apply anything; also where it is a member by an earlier call that was broken off
         skips.tell(descriptor, peer, deadline);
@@ -175,8 +162,14 @@ final class MemberChanges {
                 () -> calls.call(
                         address,
                         "shard.open",
-                        DescriptorJson.opening(descriptor, false),
+                        DescriptorJson.opening(descriptor.forJoining(peer), false),
                         ClusterCalls.remaining(deadline)));
+        if (role == Role.WITNESS) {
+            admission.put(descriptor, peer);
+            awaitRole(shard, peer, role, calls.deadline());
+            noteMembers(shard, calls.deadline());
+            return;
+        }
         progress.accept(peer.id().node() + " receives the shard as an observer"
                 + (vote ? ", and votes once it has caught up" : ""));
         if (!vote || present.isEmpty()) {
@@ -236,6 +229,7 @@ final class MemberChanges {
                         "UNKNOWN_PEER",
                         "node " + node + " is no member of shard " + shard
                                 + "; 'quorate peers add' makes it one, and goes on with a promotion that broke off"));
+        PeerAdmission.checkSame(shard, peer, peer.withRole(Role.VOTER));
         catchUp(descriptorOf(leader), peer);
         giveVote(descriptorOf(leader), peer);
         noteMembers(shard, calls.deadline());

@@ -141,6 +141,35 @@ final class PeerAdmission {
                 () -> approach.watch(address));
     }
 
+    /** Refuses a peer that the member on its node cannot become. */
+    static void checkSame(ShardId shard, Peer member, Peer peer) {
+        if (!member.id().equals(peer.id())) {
+            throw new AdminException(
+                    NodeOperations.EARLIER_LIFE,
+                    "node " + peer.id().node() + " is a member of shard " + shard + " as "
+                            + member.id() + ", an earlier life of its disk, and is " + peer.id()
+                            + " now; take the earlier one out first with 'quorate peers remove'");
+        }
+        if (!member.address().equals(peer.address())) {
+            // Ratis keeps the address of an id, and takes a configuration of the same ids for the same configuration
+            throw new AdminException(
+                    "MOVED",
+                    "node " + peer.id().node() + " is a member of shard " + shard + " at "
+                            + member.address() + ", where the others look for it, and is at " + peer.address()
+                            + " now; give it its former address, or take it out with 'quorate peers remove " + shard
+                            + " "
+                            + peer.id().node() + "' and add it again with an empty data directory, as another peer");
+        }
+        if (member.role().holdsData() != peer.role().holdsData()) {
+            NodeId node = peer.id().node();
+            throw new AdminException(
+                    "REFUSED",
+                    "node " + node + " is " + (member.role().holdsData() ? "no" : "a") + " witness of shard " + shard
+                            + "; to change that, take it out with 'quorate peers remove " + shard + " " + node
+                            + "' and add it again");
+        }
+    }
+
     private static void requireNoDemotion(JsonNode leader, ShardId shard, Peer peer) {
         if (!peer.role().votes() && ClusterCalls.members(leader).contains(peer.withRole(Role.VOTER))) {
             NodeId node = peer.id().node();

@@ -73,6 +73,11 @@ record RemainingVoters(ShardId shard, List<Voter> voters) {
 
     /** @throws AdminException {@code QUORUM_WOULD_BE_LOST} if those that are well are no majority */
     void checkQuorum() {
+        if (!voters.isEmpty()
+                && voters.stream().noneMatch(voter -> voter.peer().role().holdsData())) {
+            throw new AdminException(
+                    TOO_FEW, "shard " + shard + " would have its witness only, which holds no data; add a voter first");
+        }
         if (!areQuorum()) {
             int all = voters.size();
             int well = well().size();
@@ -85,9 +90,10 @@ record RemainingVoters(ShardId shard, List<Voter> voters) {
         }
     }
 
-    /** Of those that are well, the one that has applied most. */
+    /** Of those that are well and hold data, the one that has applied most. */
     Peer heir() {
         return well().stream()
+                .filter(voter -> voter.peer().role().holdsData())
                 .max(Comparator.comparingLong(Voter::appliedIndex))
                 .map(Voter::peer)
                 .orElseThrow(() -> new AdminException(

@@ -95,6 +95,11 @@ final class AppliedState {
         return descriptor;
     }
 
+    /** Whether it applies nothing, and only notes how far the log is committed. */
+    boolean isWitness() {
+        return stores instanceof WitnessStore.Factory;
+    }
+
     CheckpointStorage checkpoints() {
         return checkpoints;
     }
@@ -170,6 +175,10 @@ final class AppliedState {
      * @param batchBytes length of the entry in the log
      */
     List<AppendOutcome> apply(long term, long index, EntryBatch batch, int batchBytes) {
+        if (isWitness()) {
+            replica.skip(term, index);
+            return List.of();
+        }
         List<AppendOutcome> outcomes;
         Position before = replica.position();
         boolean followed = replica.isStandby();

@@ -53,7 +53,9 @@ final class CheckpointMaker {
             Position position = store.checkpoint(staging);
             journal.makeDurable(position.lsn());
             index.note(position);
-            storage.publish(staging, position);
+            if (position.index() >= 0) { // that of a witness stays behind its state
+                storage.publish(staging, position);
+            }
             bytesSince.addAndGet(-covered);
             journal.published(need);
             return position;

@@ -78,6 +78,9 @@ final class LogTailer {
         if (from.value() < 1) {
             throw new IllegalArgumentException("the first LSN is 1, not " + from);
         }
+        if (state.isWitness()) {
+            return CompletableFuture.failedFuture(StateReader.unavailable(WitnessStore.NO_DATA));
+        }
         if (!calls.tryAcquire()) {
             return CompletableFuture.failedFuture(new ReadUnavailableException(
                     RejectReason.QUEUE_FULL, MAX_CALLS + " calls read this shard's log already; try again"));

@@ -13,10 +13,6 @@ final class OfferedShards {
             throw new IOException("shard " + descriptor.shard() + " is of cluster " + descriptor.cluster()
                     + ", this node is of " + config.cluster());
         }
-        if (descriptor.peers().stream().anyMatch(peer -> !peer.role().holdsData())) {
-            throw new IOException("shard " + descriptor.shard()
-                    + " has a member without data, which Ratis would make a full voter: witnesses are not offered yet");
-        }
         config.applications().create(descriptor.application());
     }
 
@@ -24,6 +20,20 @@ final class OfferedShards {
         if (descriptor.peers().stream().noneMatch(peer -> peer.id().equals(config.self()))) {
             throw new IOException(
                     config.self() + " is no member of shard " + descriptor.shard() + " and cannot found it");
+        }
+        if (descriptor.peers().stream().anyMatch(peer -> !peer.role().holdsData())) {
+            throw new IOException(
+                    "shard " + descriptor.shard() + " cannot be founded with a witness; add that afterwards");
+        }
+    }
+
+    /** A replica is a witness, or none, from its first moment to its last. */
+    static void checkSameKind(HostConfig config, ShardDescriptor begun, ShardDescriptor wanted) throws IOException {
+        boolean witness = begun.isWitness(config.self());
+        if (witness != wanted.isWitness(config.self())) {
+            throw new IOException(config.self() + " has begun it " + (witness ? "as a witness" : "with data")
+                    + "; take it out first with 'quorate peers remove " + begun.shard() + " "
+                    + config.self().node() + "'");
         }
     }
 }

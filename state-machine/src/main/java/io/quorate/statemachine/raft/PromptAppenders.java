@@ -1,14 +1,17 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.Witnesses.Sending;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -64,6 +67,9 @@ public final class PromptAppenders implements RpcType {
         private final long requestBytes;
 
         private final Senders senders;
+        private final Witnesses witnesses;
+        private final boolean fromWitness;
+        private final boolean toWitness;
         private final AwaitForSignal signal;
         private final SharedHeartbeats heartbeats;
         private final Led led;
@@ -76,6 +82,8 @@ public final class PromptAppenders implements RpcType {
         private volatile long heldUntilNanos = System.nanoTime();
         /** The follower was sent word of commits up to this index. Where that is lost, the next heartbeat has it again. */
         private volatile long toldIndex = -1;
+        /** The follower needs a checkpoint, and may not be sent one: see {@link Witnesses#inPlaceOf}. */
+        private volatile boolean withheld;
         /** As last seen; guarded by this. */
         private Thrift.Progress progress = new Thrift.Progress(-1, System.nanoTime());
 
@@ -83,7 +91,11 @@ public final class PromptAppenders implements RpcType {
                 RaftServer.Division division, LeaderState leader, FollowerInfo follower, SharedHeartbeats heartbeats) {
             super(division, leader, follower);
             RatisStateMachineAdapter machine = (RatisStateMachineAdapter) division.getStateMachine();
-            this.senders = ((RatisShard) machine.events()).senders();
+            ShardContext shard = ((RatisShard) machine.events()).context();
+            this.senders = shard.senders();
+            this.witnesses = shard.witnesses();
+            this.fromWitness = shard.state().isWitness();
+            this.toWitness = RaftView.isWitness(follower.getPeer());
             this.requestBytes = RaftServerConfigKeys.Log.Appender.bufferByteLimit(
                             division.getRaftServer().getProperties())
                     .getSize();
@@ -120,7 +132,7 @@ public final class PromptAppenders implements RpcType {
         public void notifyLogAppender() {
             matchWhatANewcomerHasCommitted();
             progress(); // notes when a reply came
-            if (shouldSendAppendEntries() && !holdsEntries() && !lacksUnreadable()) {
+            if (shouldSendAppendEntries() && !holdsEntries() && !waitsForCheckpoint()) {
                 super.notifyLogAppender();
             }
         }
@@ -168,9 +180,40 @@ public final class PromptAppenders implements RpcType {
             return senders.unreadable().has(getFollower().getNextIndex());
         }
 
-        /** See {@link UnreadableLog}. */
+        private boolean waitsForCheckpoint() {
+            return withheld || lacksUnreadable();
+        }
+
         @Override
         public SnapshotInfo shouldInstallSnapshot() {
+            SnapshotInfo needed = neededCheckpoint();
+            if (needed == null || !fromWitness && !toWitness) {
+                withheld = false;
+                return needed;
+            }
+            FollowerInfo follower = getFollower();
+            Sending sending = witnesses.inPlaceOf(
+                    needed.getTermIndex(), fromWitness, RaftView.toPeer(follower.getPeer()), senders::matchIndex);
+            withheld = sending == Sending.NOTHING;
+            if (sending == Sending.LOG) {
+                follower.setAttemptedToInstallSnapshot();
+                follower.computeNextIndex(next -> Math.max(next, needed.getIndex() + 1));
+            }
+            return sending == Sending.POSITION ? needed : null;
+        }
+
+        @Override
+        public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(
+                String requestId, SnapshotInfo snapshot) {
+            return toWitness
+                    ? List.of(newInstallSnapshotNotificationRequest(snapshot.getTermIndex()).toBuilder()
+                            .setSnapshotChunk(WitnessStore.sent(requestId, snapshot.getTermIndex()))
+                            .build())
+                    : super.newInstallSnapshotRequests(requestId, snapshot);
+        }
+
+        /** Null for none, as in Ratis. See {@link UnreadableLog}. */
+        private SnapshotInfo neededCheckpoint() {
             SnapshotInfo needed = super.shouldInstallSnapshot();
             if (needed != null || !lacksUnreadable()) {
                 return needed;
@@ -188,7 +231,8 @@ public final class PromptAppenders implements RpcType {
             if (!heartbeat && next <= committed && !lacksUnreadable()) { // what is newer is in memory
                 senders.unreadable().search(getServer(), getFollowerId(), next, requestBytes);
             }
-            AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || lacksUnreadable());
+            AppendEntriesRequestProto request =
+                    super.newAppendEntriesRequest(callId, heartbeat || waitsForCheckpoint());
             if (request == null) { // Ratis' word for nothing to send
                 return null;
             }
@@ -216,7 +260,7 @@ public final class PromptAppenders implements RpcType {
                 long held = TimeUnit.NANOSECONDS.toMillis(heldNanos) + 1;
                 return holdsEntries() ? held : Math.min(wait, held);
             }
-            if (lacksUnreadable()) {
+            if (waitsForCheckpoint()) {
                 return getHeartbeatWaitTimeMs(); // looks for the checkpoint with each
             }
             return wait > 0 && isQuiet() ? Math.max(wait, SLEEP_MILLIS) : wait;

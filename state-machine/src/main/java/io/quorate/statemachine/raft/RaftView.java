@@ -30,6 +30,9 @@ import org.apache.ratis.util.LifeCycle;
  * known, and it does not lead; where there is no such answer a {@link GroupClosedException} says so.
  */
 final class RaftView implements GroupView {
+    /** Ratis knows no witnesses: in its configurations this stands in place of an address that we have no use for. */
+    private static final String WITNESS = "witness";
+
     private final Supplier<RaftServer> server;
     private final RaftGroupId group;
     private final LongSupplier truncations;
@@ -143,10 +146,12 @@ final class RaftView implements GroupView {
         return new PeerCalls.LogState(term(), truncated ? -1 : flushed, termAtIndex);
     }
 
+    /** Never a witness, of which nothing can be asked. */
     @Override
     public Optional<Peer> leader() {
         return open().flatMap(division -> Optional.ofNullable(division.getInfo().getLeaderId())
-                .map(known(division).peers()::get));
+                        .map(known(division).peers()::get))
+                .filter(leader -> leader.role().holdsData());
     }
 
     List<Peer> peers() {
@@ -168,9 +173,7 @@ final class RaftView implements GroupView {
 
     private static Known read(RaftConfiguration configuration) {
         Map<RaftPeerId, Peer> peers = new LinkedHashMap<>();
-        configuration
-                .getAllPeers(RaftPeerRole.FOLLOWER)
-                .forEach(peer -> peers.put(peer.getId(), toPeer(peer, Role.VOTER)));
+        configuration.getAllPeers(RaftPeerRole.FOLLOWER).forEach(peer -> peers.put(peer.getId(), toPeer(peer)));
         configuration
                 .getAllPeers(RaftPeerRole.LISTENER)
                 .forEach(peer -> peers.put(peer.getId(), toPeer(peer, Role.OBSERVER)));
@@ -206,6 +209,15 @@ final class RaftView implements GroupView {
         return peers.stream().map(peer -> PeerId.parse(peer.getId().toString())).collect(Collectors.toSet());
     }
 
+    static boolean isWitness(RaftPeer peer) {
+        return WITNESS.equals(peer.getDataStreamAddress());
+    }
+
+    /** Of one that votes. */
+    static Peer toPeer(RaftPeer peer) {
+        return toPeer(peer, isWitness(peer) ? Role.WITNESS : Role.VOTER);
+    }
+
     private static Peer toPeer(RaftPeer peer, Role role) {
         return new Peer(PeerId.parse(peer.getId().toString()), peer.getAddress(), role);
     }
@@ -214,6 +226,7 @@ final class RaftView implements GroupView {
         return RaftPeer.newBuilder()
                 .setId(peer.id().toString())
                 .setAddress(peer.address())
+                .setDataStreamAddress(peer.role().holdsData() ? "" : WITNESS)
                 .setStartupRole(peer.role().votes() ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER)
                 .build();
     }

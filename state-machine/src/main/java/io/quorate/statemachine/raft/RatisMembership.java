@@ -6,6 +6,7 @@ import io.quorate.topology.Role;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.MembershipException.Fate;
+import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
 
     private static final String CHANGE = "change of members";
 
+    private final ShardContext shard;
     private final Supplier<RaftServer> server;
     private final RaftGroupId group;
     private final RaftView view;
@@ -55,6 +58,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
 
     RatisMembership(ShardContext shard, RaftBatcher batcher, Executor after) {
         NodeContext node = shard.node();
+        this.shard = shard;
         this.server = node.server();
         this.group = shard.group();
         this.view = shard.view();
@@ -80,12 +84,12 @@ final class RatisMembership implements Membership, Candidacy.Elections {
     }
 
     private CompletableFuture<Void> put(RaftConfiguration now, Peer peer, Duration timeout) {
-        if (!peer.role().holdsData()) {
-            return refuse(
-                    "a " + peer.role() + " cannot be a member: Ratis has no such role, and would make it a full voter");
-        }
         if (view.peers().contains(peer)) {
             return CompletableFuture.completedFuture(null);
+        }
+        Optional<MembershipException> objection = objectionOfWitness(peer);
+        if (objection.isPresent()) {
+            return CompletableFuture.failedFuture(objection.get());
         }
         List<Peer> wanted = new ArrayList<>(view.peers());
         if (!peer.role().votes() && wanted.contains(peer.withRole(Role.VOTER))) {
@@ -106,6 +110,40 @@ final class RatisMembership implements Membership, Candidacy.Elections {
         }
         wanted.add(peer);
         return change(now, wanted, timeout);
+    }
+
+    /** @param peer is no member in its role */
+    private Optional<MembershipException> objectionOfWitness(Peer peer) {
+        Optional<Peer> witness = view.peers().stream()
+                .filter(member -> !member.role().holdsData())
+                .findFirst();
+        boolean isMember = view.peers().stream().anyMatch(member -> member.id().equals(peer.id()));
+        if (witness.filter(member -> member.id().equals(peer.id())).isPresent()
+                || isMember && !peer.role().holdsData()) {
+            return Optional.of(new MembershipException(peer.id()
+                    + " is a member; to make it a witness, or a witness something else, remove it and add it again"));
+        }
+        if (peer.role().holdsData()) {
+            return Optional.empty();
+        }
+        if (witness.isPresent()) {
+            return Optional.of(new MembershipException(
+                    "a shard has one witness at most; remove " + witness.get().id() + " first"));
+        }
+        SnapshotInfo checkpoint = shard.state().checkpoints().getLatestSnapshot();
+        List<PeerId> lacking =
+                shard.witnesses().lacking(checkpoint == null ? 0 : checkpoint.getIndex(), senders::matchIndex);
+        if (!view.mayAppend() || !lacking.isEmpty()) {
+            return Optional.of(new MembershipException(
+                    Fate.PASSING,
+                    "a witness begins where all voters with data are; not known to be there: "
+                            + (lacking.isEmpty() ? view.self() : lacking)));
+        }
+        int level = shard.state().facts().versions().featureLevel();
+        return level >= VersionSupport.WITNESS
+                ? Optional.empty()
+                : Optional.of(new MembershipException("the log is of feature level " + level + ", and a witness needs "
+                        + VersionSupport.WITNESS + "; raise it with 'quorate shards upgrade'"));
     }
 
     /**
@@ -143,8 +181,8 @@ final class RatisMembership implements Membership, Candidacy.Elections {
     }
 
     private CompletableFuture<Void> change(RaftConfiguration now, List<Peer> wanted, Duration timeout) {
-        if (wanted.stream().noneMatch(peer -> peer.role().votes())) {
-            return refuse("the shard would be left without a voter");
+        if (wanted.stream().noneMatch(peer -> peer.role() == Role.VOTER)) {
+            return refuse("the shard would be left without a voter that holds data");
         }
         senders.markMembersCaughtUp();
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
@@ -170,7 +208,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
      * still be replaced by another leader's.
      */
     private Optional<MembershipException> unsettled() {
-        if (!view.leads()) {
+        if (!view.leads() || shard.state().isWitness()) {
             return Optional.of(notLeader());
         }
         if (!view.isConfigurationCommitted()) {
@@ -206,10 +244,10 @@ final class RatisMembership implements Membership, Candidacy.Elections {
             return CompletableFuture.completedFuture(null);
         }
         Optional<Peer> heir = view.peers().stream()
-                .filter(p -> p.id().equals(target) && p.role().votes())
+                .filter(p -> p.id().equals(target) && p.role() == Role.VOTER)
                 .findFirst();
         if (heir.isEmpty()) {
-            return refuse(target + " is no voter of this shard");
+            return refuse(target + " is no voter of this shard that holds data");
         }
         return transfer.to(heir.get(), timeout)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(

@@ -65,6 +65,7 @@ final class RatisShard implements HostedShard, GroupEvents {
     private final LogTailer tailer;
     private final LogShipping shipping;
     private final StandstillWatch standstill;
+    private final WitnessLeader witness;
 
     RatisShard(RatisStateMachineAdapter machine, ReplicaHealth health, CommittedLog committed, NodeContext shared) {
         this.descriptor = machine.descriptor();
@@ -119,6 +120,7 @@ final class RatisShard implements HostedShard, GroupEvents {
                 new LogTailer(view, state, committed, cold, shared.executors().readers());
         this.shipping = new LogShipping(context, appends, tailer, slots, primary, system);
         this.standstill = new StandstillWatch(view, state, health, this::parked, this::healed);
+        this.witness = new WitnessLeader(context, membership);
         this.agreement = new VersionAgreement(view, descriptor.groupId(), shared.peers(), state);
     }
 
@@ -255,6 +257,9 @@ final class RatisShard implements HostedShard, GroupEvents {
     void tick(long nowNanos) {
         appends.expire(nowNanos);
         reads.expire(nowNanos);
+        if (state.isWitness()) {
+            witness.look(nowNanos);
+        }
     }
 
     /** Called about once a second, by one thread. */
@@ -296,8 +301,8 @@ final class RatisShard implements HostedShard, GroupEvents {
         candidacy.campaignAgain();
     }
 
-    Senders senders() {
-        return context.senders();
+    ShardContext context() {
+        return context;
     }
 
     @Override
@@ -334,10 +339,19 @@ final class RatisShard implements HostedShard, GroupEvents {
     private Optional<String> problem() {
         return health.problem()
                 .or(committed::problem)
-                .or(senders().unreadable()::problem)
+                .or(context.senders().unreadable()::problem)
+                .or(this::miscast)
                 .or(() -> view.staysOpen() ? Optional.empty() : Optional.of(context.closed()))
                 .or(() -> shared.disk().isFull() ? Optional.of(shared.disk().message()) : Optional.empty())
                 .or(state.facts().standing()::problem);
+    }
+
+    private Optional<String> miscast() {
+        return view.peers().stream()
+                .filter(peer -> peer.id().equals(view.self()) && peer.role().holdsData() == state.isWitness())
+                .findFirst()
+                .map(peer -> "is a " + peer.role()
+                        + " for the others, and was not opened as one; remove it and add it again");
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
-import io.quorate.wal.segment.LogIdentity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -178,47 +177,21 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     }
 
     private ShardLives.Served serve(ShardFile file) {
-        ShardDescriptor descriptor = file.descriptor();
-        file.memory().ifPresent(memory -> sync.remember(RaftGroupId.valueOf(descriptor.groupId()), memory));
-        ReplicaHealth health = new ReplicaHealth();
-        EntryMarks marks = lives.marks(descriptor.groupId());
-        LogIdentity identity = new LogIdentity(descriptor.cluster(), descriptor.shard(), descriptor.generation());
-        CommittedLog committed = new CommittedLog(
-                SlotSegments.onDisk(directory.committed(descriptor.groupId()), identity, executors.journals()),
-                new OtherMembers(peers, lives, config.self(), descriptor.groupId()),
-                executors.journals(),
-                () -> lives.wantReopened(descriptor.groupId()));
-        AppliedState state = new AppliedState(
-                descriptor,
-                config.applications().create(descriptor.application()),
-                config.stores(),
-                directory.live(descriptor.groupId()),
-                marks,
-                committed);
-        RatisStateMachineAdapter machine =
-                new RatisStateMachineAdapter(state, health, sync, config.raft().kept());
-        RatisShard shard = new RatisShard(
-                machine,
-                health,
-                committed,
-                new NodeContext(
-                        this::server,
-                        sync,
-                        peers,
-                        executors,
-                        calls,
-                        disk,
-                        nodes,
-                        config.chunks(),
-                        config.wallClock(),
-                        config.raft(),
-                        lives::wantReopened));
-        machine.listen(shard);
-        return new ShardLives.Served(
-                shard,
-                machine,
-                new EntrySkips(machine, health, marks),
-                new CheckpointSchedule(config.checkpointInterval(), config.checkpointBytes(), System.nanoTime()));
+        NodeContext node = new NodeContext(
+                this::server,
+                sync,
+                peers,
+                executors,
+                calls,
+                disk,
+                nodes,
+                config.chunks(),
+                config.wallClock(),
+                config.raft(),
+                lives::wantReopened);
+        UUID group = file.descriptor().groupId();
+        return new ReplicaAssembly(config, directory, node)
+                .of(file, lives.marks(group), new OtherMembers(peers, lives, config.self(), group));
     }
 
     /**
@@ -287,6 +260,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * Begins to serve a shard that exists, empty and without a vote, until its leader adds this node; a no-op if it is served
      * already.
      *
+     * @param descriptor for a witness as {@link ShardDescriptor#forJoining} makes it
      * @throws IOException if it did not work; may be repeated
      */
     public void join(ShardDescriptor descriptor) throws IOException {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.Thrift.Progress;
+import io.quorate.topology.PeerId;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -100,6 +102,15 @@ final class Senders {
                 .thenCompose(done -> done);
     }
 
+    /** How far a follower has said that it has the log on its disk; -1 if it has not, to this leader. */
+    long matchIndex(PeerId follower) {
+        return running.stream()
+                .filter(sender -> sender.getFollowerId().toString().equals(follower.toString()))
+                .mapToLong(sender -> sender.getFollower().getMatchIndex())
+                .max()
+                .orElse(-1);
+    }
+
     private static boolean isVoterBehind(Sender sender) {
         return sender.getServer().getRaftConf().getPeer(sender.getFollowerId()) != null
                 && sender.getFollower().getMatchIndex() < sender.getRaftLog().getNextIndex() - 1;
@@ -140,7 +151,7 @@ final class Senders {
 
     /**
      * As {@link Thrift#isSpare}. Nobody is while members change, when it takes two majorities; nor who lacks the configuration, without
-     * which a new member does not vote.
+     * which a new member does not vote; nor on account of a witness, which would then have to lead first when the leader ends.
      */
     boolean isSpare(Sender sender) {
         RaftConfiguration members = sender.getServer().getRaftConf();
@@ -150,7 +161,8 @@ final class Senders {
         }
         List<Progress> others = new ArrayList<>(running.size());
         for (Sender other : running) {
-            if (other != sender && members.getPeer(other.getFollowerId()) != null) { // finds voters only
+            RaftPeer voter = members.getPeer(other.getFollowerId());
+            if (other != sender && voter != null && !RaftView.isWitness(voter)) {
                 others.add(other.progress());
             }
         }

@@ -27,7 +27,8 @@ import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
  */
 final class ShardAppends {
     /** In place of a refusal for good, by a state that the log may have left behind. */
-    static final Rejected NOT_CURRENT = new Rejected(RejectReason.NOT_LEADER, "this replica does not lead, or only begins to");
+    static final Rejected NOT_CURRENT =
+            new Rejected(RejectReason.NOT_LEADER, "this replica does not lead, or only begins to");
 
     private final ShardContext shard;
     private final RaftView view;
@@ -115,12 +116,13 @@ final class ShardAppends {
         if (!becomesStandby && !shard.state().facts().standing().standby()) {
             return Optional.empty();
         }
-        return Optional.of(known
-                ? new Rejected(
-                        RejectReason.STANDBY,
-                        "shard " + shard.descriptor().shard()
-                                + " is a standby, which takes the entries of its primary only, until it is promoted")
-                : NOT_CURRENT);
+        return Optional.of(
+                known
+                        ? new Rejected(
+                                RejectReason.STANDBY,
+                                "shard " + shard.descriptor().shard()
+                                        + " is a standby, which takes the entries of its primary only, until it is promoted")
+                        : NOT_CURRENT);
     }
 
     /** Whether this replica leads and has applied what earlier leaders committed. */
@@ -170,7 +172,8 @@ final class ShardAppends {
         if (view.open().isEmpty()) {
             return Optional.of(new Rejected(RejectReason.UNAVAILABLE, shard.closed()));
         }
-        if (!view.leads() && !batcher.isHeld()) { // held: leadership is just handed over, and soon known whose it is
+        // held: leadership is just handed over, and soon known whose it is
+        if (shard.state().isWitness() || !view.leads() && !batcher.isHeld()) {
             return Optional.of(new Rejected(RejectReason.NOT_LEADER, notLeader()));
         }
         if (node.disk().isFull() && kind != EntryKind.SLOT && kind != EntryKind.DEMOTE) {

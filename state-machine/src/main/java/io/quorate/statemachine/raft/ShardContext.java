@@ -24,6 +24,10 @@ record ShardContext(
         return RaftGroupId.valueOf(descriptor.groupId());
     }
 
+    Witnesses witnesses() {
+        return new Witnesses(view, descriptor.groupId(), node.peers());
+    }
+
     /** The group's present term; 0 if it is closed. */
     long epoch() {
         return view.open().map(division -> division.getInfo().getCurrentTerm()).orElse(0L);

@@ -301,6 +301,9 @@ final class ShardLives implements OtherNodes.Shards {
     private void open(ShardDescriptor descriptor, boolean founds) throws IOException {
         OfferedShards.check(config, descriptor);
         ShardFile known = files.get(descriptor.groupId());
+        if (known != null && (known.state() == ShardFile.State.OPEN || known.state() == ShardFile.State.CREATING)) {
+            OfferedShards.checkSameKind(config, known.descriptor(), descriptor);
+        }
         if (known != null && known.state() == ShardFile.State.OPEN) {
             if (!served.containsKey(descriptor.groupId())) {
                 reopen(known); // its removal broke off before anything was deleted

@@ -100,6 +100,9 @@ final class ShardReads {
     }
 
     private CompletableFuture<Void> barrier(ReadConsistency consistency, long deadlineNanos) {
+        if (state.isWitness()) {
+            throw StateReader.unavailable(WitnessStore.NO_DATA);
+        }
         if (consistency instanceof ReadConsistency.Eventual) {
             return CompletableFuture.completedFuture(null);
         }
@@ -163,7 +166,9 @@ final class ShardReads {
     private void checkPrimary() {
         if (state.facts().standing().standby()) {
             throw new ReadUnavailableException(
-                    RejectReason.STANDBY, "shard " + shard.descriptor().shard() + " is a standby, which may lack what its primary has acknowledged; ask for bounded staleness or less");
+                    RejectReason.STANDBY,
+                    "shard " + shard.descriptor().shard()
+                            + " is a standby, which may lack what its primary has acknowledged; ask for bounded staleness or less");
         }
     }
 

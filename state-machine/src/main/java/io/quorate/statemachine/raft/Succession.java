@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Campaigns at once when the leader's process has ended, instead of after the election timeout. An election is safe at any time;
  * that a majority of the voters has lost the leader (a broken connection, and the next one refused) makes it worth while: one voter
  * with a broken link of its own deposes nobody, and no election could be won without such a majority anyway. Voters take turns in
- * the order of their ids, so that they do not split the vote; if it comes to nothing, the election timeout is still there.
+ * the order of their ids, a witness last, so that they do not split the vote; if it comes to nothing, the election timeout is still there.
  */
 final class Succession {
     private static final Logger log = LoggerFactory.getLogger(Succession.class);
@@ -104,15 +104,22 @@ final class Succession {
             return;
         }
         PeerId leader = dead.get().id();
-        List<PeerId> heirs = view.members().voters().all().stream()
+        GroupView.Members members = view.members();
+        List<PeerId> heirs = members.voters().all().stream()
                 .filter(id -> !id.equals(leader))
-                .sorted(Comparator.comparing(PeerId::toString))
+                .sorted(Comparator.comparing((PeerId id) -> isWitness(members, id))
+                        .thenComparing(PeerId::toString))
                 .toList();
         int turn = heirs.indexOf(view.self());
         if (turn >= 0) {
             Agreement agreement = new Agreement(dead.get(), view.term());
             agreement.askBehind(heirs.subList(0, turn));
         }
+    }
+
+    private static boolean isWitness(GroupView.Members members, PeerId voter) {
+        Peer peer = members.peers().get(voter);
+        return peer != null && !peer.role().holdsData();
     }
 
     /** Whether the others have lost the leader, too. */

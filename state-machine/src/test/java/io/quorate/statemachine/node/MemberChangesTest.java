@@ -336,7 +336,7 @@ class MemberChangesTest {
         answers.put("cluster.join", hello);
         answers.put("hello", hello);
 
-        new MemberChanges(calls, PATIENCE, line -> {}).add(SHARD, peers.get(2).address(), true);
+        new MemberChanges(calls, PATIENCE, line -> {}).add(SHARD, peers.get(2).address(), Role.VOTER);
 
         assertThat(admissions).containsExactly("n3 at " + COMMITTED);
     }

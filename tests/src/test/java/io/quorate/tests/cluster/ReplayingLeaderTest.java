@@ -1,8 +1,5 @@
 package io.quorate.tests.cluster;
 
-import io.quorate.wal.ship.ShipRequest;
-import io.quorate.wal.log.Lsn;
-import io.quorate.wal.log.ReadConsistency;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,13 +8,13 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
-import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.EntryKind;
-import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.slot.SlotCommand;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +39,8 @@ class ReplayingLeaderTest {
     }
 
     private static AppendOutcome append(HostedShard leader) {
-        return leader.append(StandbyPair.record("own"), WriteConcern.MAJORITY, PATIENCE).join();
+        return leader.append(StandbyPair.record("own"), WriteConcern.MAJORITY, PATIENCE)
+                .join();
     }
 
     private static boolean isRejected(AppendOutcome outcome, RejectReason reason) {
@@ -83,7 +81,9 @@ class ReplayingLeaderTest {
             ShardDescriptor shard = cluster.foundStandby(1, "s1", Ledger.NAME);
             HostedShard before = cluster.leader(shard);
             await("a standby indeed").atMost(PATIENCE).until(() -> isRejected(append(before), RejectReason.STANDBY));
-            before.shipping().follow(new ShipRequest(shard.shard(), 0, Lsn.ZERO, MadeUpLog.shipped(1, 1)), PATIENCE).join();
+            before.shipping()
+                    .follow(new ShipRequest(shard.shard(), 0, Lsn.ZERO, MadeUpLog.shipped(1, 1)), PATIENCE)
+                    .join();
             before.shipping().promote(false, PATIENCE).join();
             cluster.stop("n1");
             mayApply = new CompletableFuture<>();
@@ -98,7 +98,8 @@ class ReplayingLeaderTest {
             } finally {
                 mayApply.complete(null);
             }
-            assertThat(read.handle((lsn, failure) -> String.valueOf(failure)).join()).doesNotContain("standby");
+            assertThat(read.handle((lsn, failure) -> String.valueOf(failure)).join())
+                    .doesNotContain("standby");
             await().atMost(PATIENCE).until(() -> append(cluster.leader(shard)) instanceof Committed);
         }
     }

@@ -215,11 +215,11 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void refusesAMemberThatHoldsNoData() {
+    void refusesAWitnessAtTheFirstFeatureLevel() {
         Peer witness = new Peer(new PeerId(new NodeId("witness"), new Incarnation(1)), "127.0.0.1:9", Role.WITNESS);
         assertThat(failure(leader().membership().put(witness, TIMEOUT)))
                 .isInstanceOf(MembershipException.class)
-                .hasMessageContaining("WITNESS");
+                .hasMessageContaining("witness");
     }
 
     @Test

@@ -33,7 +33,7 @@ public final class Plan {
             checkNodes(now, shard, form, before.isEmpty());
             if (before.isEmpty()) {
                 steps.add(new Step.Create(shard, form));
-                addObservers(shard, form, steps);
+                addOthers(shard, form, steps);
             } else {
                 change(shard, before.get(), form, steps);
             }
@@ -88,9 +88,9 @@ public final class Plan {
         }
     }
 
-    private static void addObservers(ShardId shard, Shard form, List<Step> steps) {
+    private static void addOthers(ShardId shard, Shard form, List<Step> steps) {
         form.members().forEach((node, role) -> {
-            if (!role.votes()) {
+            if (role != Role.VOTER) {
                 steps.add(new Step.Add(shard, node, role));
             }
         });
@@ -115,15 +115,30 @@ public final class Plan {
                 throw new IllegalArgumentException("node " + node + " votes in shard " + shard
                         + " and is to be an observer; take it out first, and name it again then");
             }
-            if (has != role) {
+            if (has != null && has.holdsData() != role.holdsData()) {
+                throw new IllegalArgumentException(
+                        "node " + node + " is to " + (has.holdsData() ? "become" : "be no longer")
+                                + " the witness of shard " + shard + "; take it out first, and name it again then");
+            }
+            if (has != role && role.holdsData()) {
                 steps.add(new Step.Add(shard, node, role));
             }
         });
+        // a witness comes last: there is one at a time, and it begins only while all voters with data answer
         for (NodeId node : before.members().keySet()) {
             if (!form.members().containsKey(node)) {
                 steps.add(new Step.Remove(shard, node));
             }
         }
+        with(Role.WITNESS, form).stream()
+                .filter(node -> !before.members().containsKey(node))
+                .forEach(node -> steps.add(new Step.Add(shard, node, Role.WITNESS)));
+    }
+
+    static List<NodeId> with(Role role, Shard shard) {
+        return shard.members().keySet().stream()
+                .filter(node -> shard.members().get(node) == role)
+                .toList();
     }
 
     static List<NodeId> voters(Shard shard) {

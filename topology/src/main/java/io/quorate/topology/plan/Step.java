@@ -5,6 +5,7 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.topology.route.Route;
+import java.util.Locale;
 import java.util.Optional;
 
 /** One change of a cluster's topology, which may be repeated. Its text says what is done, to a person. */
@@ -29,7 +30,9 @@ public sealed interface Step {
         public String toString() {
             return "create shard " + shard + " (" + application() + (form.standby() ? ", a standby" : "")
                     + ") with "
-                    + (form.members().isEmpty() ? form.voters() + " copies" : "copies on " + Plan.voters(form));
+                    + (form.members().isEmpty()
+                            ? form.voters() + " copies"
+                            : "copies on " + Plan.with(Role.VOTER, form));
         }
     }
 
@@ -37,7 +40,8 @@ public sealed interface Step {
     record Add(ShardId shard, NodeId node, Role role) implements Step {
         @Override
         public String toString() {
-            return "node " + node + " becomes " + (role.votes() ? "a voter" : "an observer") + " of shard " + shard;
+            return "node " + node + " becomes " + (role.votes() ? "a " : "an ")
+                    + role.name().toLowerCase(Locale.ROOT) + " of shard " + shard;
         }
     }
 

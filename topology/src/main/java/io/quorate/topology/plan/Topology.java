@@ -29,7 +29,7 @@ public record Topology(Map<NodeId, String> zones, Map<ShardId, Shard> shards, Ma
      *
      * @param application that its entries are applied by; empty: that which it has, or {@code kv} for a new one
      * @param standby whether it follows another shard; counts when it is created
-     * @param voters how many members vote, from 1
+     * @param voters how many members vote, a witness included; from 1
      * @param members by node; none: wherever the cluster places them
      * @param redundancy of its cold log, in stripes; empty: as it is, which is copies for a new one
      */
@@ -44,6 +44,11 @@ public record Topology(Map<NodeId, String> zones, Map<ShardId, Shard> shards, Ma
             long voting = members.values().stream().filter(Role::votes).count();
             if (voters < 1 || !members.isEmpty() && voters != voting) {
                 throw new IllegalArgumentException("a shard with " + voters + " voters, and members " + members);
+            }
+            int witnesses = Collections.frequency(members.values(), Role.WITNESS);
+            if (witnesses > 1 || witnesses == voters) {
+                throw new IllegalArgumentException(
+                        "a shard has one witness at most, beside voters with data: " + members);
             }
         }
     }

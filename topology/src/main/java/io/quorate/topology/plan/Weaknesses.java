@@ -1,6 +1,7 @@
 package io.quorate.topology.plan;
 
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.Zones;
 import io.quorate.topology.layout.Redundancy;
@@ -97,6 +98,9 @@ public final class Weaknesses {
         } else if (voters.size() % 2 == 0) {
             found.add(voters.size() + " voters survive no more losses than " + (voters.size() - 1)
                     + ", and each write waits for one more");
+        }
+        if (Plan.with(Role.VOTER, shard).size() == 1 && voters.size() > 1) {
+            found.add("only one voter holds data");
         }
         found.addAll(fatal("zone", voters, node -> zones.getOrDefault(node, "")));
         found.addAll(fatal("datacentre", voters, node -> Zones.datacentreOf(zones.getOrDefault(node, ""))));

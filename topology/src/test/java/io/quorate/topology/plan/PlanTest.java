@@ -10,6 +10,7 @@ import io.quorate.topology.layout.Redundancy;
 import io.quorate.topology.plan.Topology.Shard;
 import io.quorate.topology.route.HashRing;
 import io.quorate.topology.route.Route;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +36,12 @@ class PlanTest {
         for (int voter : voters) {
             members.put(node(voter), Role.VOTER);
         }
-        return new Shard(KV, false, voters.length, members, Optional.empty());
+        return new Shard(
+                KV,
+                false,
+                voters.length + Collections.frequency(others.values(), Role.WITNESS),
+                members,
+                Optional.empty());
     }
 
     private static Topology with(Shard orders) {
@@ -59,6 +65,23 @@ class PlanTest {
         assertThat(plan(demoted, demoted))
                 .as("what is shown of a shard that became a standby, and of nodes that have gone since")
                 .isEmpty();
+    }
+
+    @Test
+    void aWitnessComesLastAndChangesItsRoleInNoStep() {
+        Topology pair = with(shard(Map.of(node(3), Role.WITNESS), 1, 2));
+        assertThat(plan(new Topology(ZONES, Map.of(), Map.of()), pair))
+                .containsExactly(
+                        "create shard orders (kv) with copies on [n1, n2]",
+                        "node n3 becomes a witness of shard orders");
+        assertThat(plan(pair, with(shard(Map.of(node(4), Role.WITNESS), 1, 5))))
+                .containsExactly(
+                        "node n5 becomes a voter of shard orders",
+                        "node n2 leaves shard orders",
+                        "node n3 leaves shard orders",
+                        "node n4 becomes a witness of shard orders");
+        assertThatThrownBy(() -> plan(pair, with(shard(1, 2, 3)))).hasMessageContaining("be no longer the witness");
+        assertThatThrownBy(() -> plan(with(shard(1, 2, 3)), pair)).hasMessageContaining("become the witness");
     }
 
     @Test

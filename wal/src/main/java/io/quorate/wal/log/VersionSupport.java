@@ -22,8 +22,11 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** From this feature level on a standby stops for good where it finds that its primary has another entry. */
     public static final int DIVERGENCE = 5;
 
+    /** From this feature level on a shard may have a witness, which leaders of earlier builds would take for a voter with data. */
+    public static final int WITNESS = 6;
+
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */
-    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, DIVERGENCE);
+    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, WITNESS);
 
     public VersionSupport {
         Objects.requireNonNull(featureLevels, "featureLevels");

@@ -1,0 +1,146 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.StateSnapshot;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.MD5FileUtil;
+
+/**
+ * The state of a witness: a position, and no data. A checkpoint is one file, {@code WITNESS}, with an encoded {@link Position}.
+ *
+ * <p>Invariant: it makes checkpoints only at entries that all voters with data hold durably. As anywhere the log goes only behind a checkpoint,
+ * so it keeps whatever one of them lacks.
+ */
+final class WitnessStore implements StateStore, StateView {
+    static final String NO_DATA = "this replica is a witness, and holds no data";
+
+    private static final String FILE = "WITNESS";
+
+    /** @param heldByVoters as {@link Witnesses#heldByVoters} */
+    record Factory(LongFunction<Optional<TermIndex>> heldByVoters) implements StateStoreFactory {
+        @Override
+        public StateStore open(Path live, Optional<Path> checkpoint) {
+            return new WitnessStore(
+                    heldByVoters, checkpoint.map(WitnessStore::read).orElse(Position.START));
+        }
+    }
+
+    private final LongFunction<Optional<TermIndex>> heldByVoters;
+    private volatile Position position;
+    /** Of the newest checkpoint. */
+    private volatile Position held;
+
+    private WitnessStore(LongFunction<Optional<TermIndex>> heldByVoters, Position opened) {
+        this.heldByVoters = heldByVoters;
+        this.position = opened;
+        this.held = opened;
+    }
+
+    private static Position read(Path checkpoint) {
+        Path file = checkpoint.resolve(FILE);
+        try {
+            return Position.decode(Bytes.wrap(Files.readAllBytes(file)));
+        } catch (IOException | CorruptFormatException e) {
+            throw new StateStoreException(
+                    file + " is no intact checkpoint of a witness; remove this peer and add it again: " + e, e);
+        }
+    }
+
+    private static Position at(TermIndex entry) {
+        return new Position(Lsn.ZERO, entry.getTerm(), entry.getIndex(), 0);
+    }
+
+    /** A whole checkpoint at an entry, as Ratis sends it. */
+    static SnapshotChunkProto sent(String requestId, TermIndex entry) {
+        byte[] content = at(entry).encode().toArray();
+        String directory = CheckpointStorage.nameOf(entry.getTerm(), entry.getIndex());
+        return SnapshotChunkProto.newBuilder()
+                .setRequestId(requestId)
+                .setTermIndex(entry.toProto())
+                .setTotalSize(content.length)
+                .setDone(true)
+                .addFileChunks(FileChunkProto.newBuilder()
+                        .setFilename(RaftStorageDirectory.STATE_MACHINE_DIR_NAME + "/" + directory + "/" + FILE)
+                        .setTotalSize(content.length)
+                        .setData(ByteString.copyFrom(content))
+                        .setFileDigest(ByteString.copyFrom(MD5FileUtil.newMD5().digest(content)))
+                        .setDone(true))
+                .build();
+    }
+
+    @Override
+    public Position checkpoint(Path directory) {
+        Position next = heldByVoters
+                .apply(position.index())
+                .filter(entry -> entry.getIndex() > held.index())
+                .map(WitnessStore::at)
+                .orElse(held);
+        try {
+            DurableFiles.createDirectories(directory);
+            DurableFiles.writeAtomically(directory.resolve(FILE), next.encode().buffer());
+        } catch (IOException e) {
+            throw new StateStoreException("cannot write the checkpoint of a witness to " + directory, e);
+        }
+        held = next;
+        return next;
+    }
+
+    @Override
+    public Position position() {
+        return position;
+    }
+
+    @Override
+    public void write(StateBatch batch, Position next) {
+        position = next;
+    }
+
+    @Override
+    public StateView view(Keyspace keyspace) {
+        return this;
+    }
+
+    @Override
+    public Optional<Bytes> get(Bytes key) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void scan(Bytes from, Optional<Bytes> to, Visitor visitor) {
+        // there are no keys
+    }
+
+    @Override
+    public StateSnapshot snapshot() {
+        throw StateReader.unavailable(NO_DATA);
+    }
+
+    @Override
+    public long diskBytes() {
+        return 0;
+    }
+
+    @Override
+    public void close() {
+        // nothing is open
+    }
+}

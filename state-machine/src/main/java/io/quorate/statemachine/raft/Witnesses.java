@@ -1,0 +1,96 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.statemachine.raft.PeerCalls.LogState;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.ToLongFunction;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/**
+ * Where the log of a witness may begin. Invariant: each voter with data holds the entry behind which it begins, or a majority without the
+ * witness does. So while a majority is alive one of them has data and can be given the rest. Thread-safe; blocks for the answers of peers.
+ *
+ * <p>Source: Paris, "Voting with Witnesses" (1986); Lamport and Massa, "Cheap Paxos" (2004).
+ */
+record Witnesses(RaftView view, UUID group, PeerCalls peers) {
+    /** What a leader does where Ratis would send a checkpoint from or to a witness. */
+    enum Sending {
+        /** The follower has that entry after all. */
+        LOG,
+        /** The witness begins behind that entry. */
+        POSITION,
+        /** Heartbeats, for now. */
+        NOTHING
+    }
+
+    private List<Peer> voters() {
+        return view.peers().stream().filter(peer -> peer.role() == Role.VOTER).toList();
+    }
+
+    private Optional<LogState> ask(Peer peer, long index) {
+        return peers.logState(peer, group, index)
+                .handle((state, silent) -> Optional.ofNullable(state))
+                .join();
+    }
+
+    /** Of a committed entry; a log that is empty behind a checkpoint knows no term. */
+    private static boolean has(LogState state, TermIndex entry) {
+        return state.termAtIndex() == entry.getTerm()
+                || state.termAtIndex() == PeerCalls.PURGED
+                || state.termAtIndex() == -1 && state.flushedIndex() >= entry.getIndex();
+    }
+
+    /**
+     * On a witness: the last entry that all voters with data say they have on their disks; empty if one does not answer.
+     *
+     * @param committed no later one is named
+     */
+    Optional<TermIndex> heldByVoters(long committed) {
+        List<Peer> voters = voters();
+        long index = voters.stream()
+                .mapToLong(voter -> ask(voter, -1).map(LogState::flushedIndex).orElse(-1L))
+                .map(flushed -> Math.min(flushed, committed))
+                .min()
+                .orElse(-1);
+        long term = view.termAt(index);
+        if (term < 0) {
+            return Optional.empty();
+        }
+        TermIndex entry = TermIndex.valueOf(term, index); // what they have there may be of a deposed leader
+        return Optional.of(entry).filter(own -> voters.stream().allMatch(voter -> ask(voter, index)
+                .filter(state -> has(state, entry) && state.flushedIndex() >= index)
+                .isPresent()));
+    }
+
+    /**
+     * On a leader: the voters with data that are not known to have an entry.
+     *
+     * @param matched how far a follower has said that it has the log
+     */
+    List<PeerId> lacking(long index, ToLongFunction<PeerId> matched) {
+        return voters().stream()
+                .map(Peer::id)
+                .filter(voter -> !voter.equals(view.self()) && matched.applyAsLong(voter) < index)
+                .toList();
+    }
+
+    /**
+     * On a leader. A member is asked, since Ratis forgets how far a follower is when its connection breaks. A witness that is one and lacks
+     * a committed entry was not of the majority that committed it; a newcomer waits until all voters with data have it.
+     *
+     * @param checkpoint the last entry of this replica's
+     * @param own whether that is a witness', which is sent to nobody
+     */
+    Sending inPlaceOf(TermIndex checkpoint, boolean own, Peer follower, ToLongFunction<PeerId> matched) {
+        if (view.peers().stream().noneMatch(member -> member.id().equals(follower.id()))) {
+            return !own && lacking(checkpoint.getIndex(), matched).isEmpty() ? Sending.POSITION : Sending.NOTHING;
+        }
+        return ask(follower, checkpoint.getIndex())
+                .map(state -> has(state, checkpoint) ? Sending.LOG : own ? Sending.NOTHING : Sending.POSITION)
+                .orElse(Sending.NOTHING);
+    }
+}
