@@ -12,6 +12,16 @@
   <name>Quorate state-machine</name>
   <description>The user's apply function over a StateStore, RocksDB its default; the Ratis adapter, shard host and client</description>
 
+  <properties>
+    <!-- Tests of real servers mostly wait. -->
+    <test.jvms>2</test.jvms>
+  </properties>
+
+  <profiles>
+    <!-- What disturbs the machine runs alone. -->
+    <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
+  </profiles>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>

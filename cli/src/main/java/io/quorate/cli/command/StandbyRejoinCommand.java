@@ -77,9 +77,14 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
         long saved = save(new Lsn(fork + 1), last);
         output().progress(Amount.entries(saved) + " saved to " + file);
         List<NodeId> nodes = new ArrayList<>();
-        leader.path("peers")
-                .forEach(peer -> nodes.add(
-                        new NodeId(ShardCondition.nodeOf(peer.path("id").asText()))));
+        for (JsonNode peer : leader.path("peers")) {
+            String node = ShardCondition.nodeOf(peer.path("id").asText());
+            if (peer.path("role").asText().equals("WITNESS")) {
+                output().note("node " + node + " is its witness no more; add it again once the standby follows");
+            } else {
+                nodes.add(new NodeId(node));
+            }
+        }
         String application = leader.path("application").asText();
         cluster().admin(output()::progress, admin -> {
             admin.removeShard(shard());

@@ -141,8 +141,11 @@ class ClusterCommandsTest {
     void aWitnessVotesAndIsNeitherLeaderNorTheLastMember() throws IOException {
         String node = cluster.nodes().address(3);
         assertFails(ExitCode.USAGE, "not voter, observer or witness", "peers", "add", "orders", node, "--role", "king");
-        assertFails(ExitCode.REFUSED, "is no witness of", "peers", "add", "orders", node, "--role", "witness");
-        assertFails(ExitCode.REFUSED, "has no witness", "peers", "add", "meta", node, "--role", "witness");
+        assertFails(ExitCode.FAILED, "is no witness of", "peers", "add", "orders", node, "--role", "witness");
+        json(ExitCode.OK, "standby", "create", "early", "--nodes", "n1");
+        assertFails(ExitCode.FAILED, "a witness needs 6", "peers", "add", "early", node, "--role", "witness");
+        assertThat(run("status").out()).doesNotContainPattern("early +joining");
+        json(ExitCode.OK, "shards", "remove", "early", "--yes");
         json(ExitCode.OK, "shards", "create", "pair", "--nodes", "n1,n2");
         json(ExitCode.OK, "kv", "put", "pair", "key", "before");
         json(ExitCode.OK, "peers", "add", "pair", node, "--role", "witness");

@@ -137,16 +137,15 @@ final class MemberChanges {
      * listener), which is counted nowhere, and votes once it has caught up. A witness has nothing to apply, and votes once it has the log.
      */
     void add(ShardId shard, String address, Role role) {
-        if (role == Role.WITNESS && shard.equals(MetadataShard.ID)) {
-            throw new AdminException(
-                    "REFUSED", "the metadata shard is small, and has no witness: make that node a voter of it");
-        }
         long deadline = calls.deadline();
         boolean vote = role == Role.VOTER;
         Peer peer = introduce(address, deadline).withRole(role);
         JsonNode leader = leader(shard);
         Optional<Peer> present = member(leader, peer.id().node());
         present.ifPresent(member -> PeerAdmission.checkSame(shard, member, peer));
+        if (role == Role.WITNESS && present.isEmpty()) {
+            PeerAdmission.checkTakesWitness(shard, leader);
+        }
         ShardDescriptor descriptor = descriptorOf(leader);
         // before it can apply anything; also where it is a member by an earlier call that was broken off
         skips.tell(descriptor, peer, deadline);
@@ -294,7 +293,7 @@ final class MemberChanges {
             List<Peer> staying = ClusterCalls.members(leader).stream()
                     .filter(peer -> peer.role().votes() && !peer.id().node().equals(node))
                     .toList();
-            checkQuorum(shard, leader, staying, deadline);
+            checkQuorum(shard, leader, leaving.get(), staying, deadline);
             handOver(shard, leaving.get(), staying, deadline);
             calls.onLeader(shard, "peer.remove", removalOf(shard, leaving.get().id()), deadline);
         } else {
@@ -324,14 +323,19 @@ final class MemberChanges {
     }
 
     /** What speaks against a voter may pass: one that was just opened applies its log again, and hears of its leader soon. */
-    private void checkQuorum(ShardId shard, JsonNode leader, List<Peer> staying, long deadline) {
+    private void checkQuorum(ShardId shard, JsonNode leader, Peer leaving, List<Peer> staying, long deadline) {
         long soon = Math.min(deadline, System.nanoTime() + OPENING.toNanos());
-        Attempts.settled(
-                        soon,
-                        "voters of " + shard,
-                        () -> RemainingVoters.look(calls, shard, leader, staying),
-                        RemainingVoters::areQuorum)
-                .checkQuorum();
+        RemainingVoters remaining = Attempts.settled(
+                soon,
+                "voters of " + shard,
+                () -> RemainingVoters.look(calls, shard, leader, staying),
+                RemainingVoters::areQuorum);
+        remaining.checkQuorum();
+        if (leaving.role() == Role.VOTER
+                && remaining.needOthers()
+                && RemainingVoters.look(calls, shard, leader, List.of(leaving)).areQuorum()) {
+            throw remaining.needed(leaving);
+        }
     }
 
     /** Until somebody else leads: whoever it is, since an election may come between. */

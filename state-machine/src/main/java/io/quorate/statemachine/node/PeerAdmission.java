@@ -8,6 +8,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -167,6 +168,27 @@ final class PeerAdmission {
                     "node " + node + " is " + (member.role().holdsData() ? "no" : "a") + " witness of shard " + shard
                             + "; to change that, take it out with 'quorate peers remove " + shard + " " + node
                             + "' and add it again");
+        }
+    }
+
+    /** Before a replica is opened that the leader would not let in. */
+    static void checkTakesWitness(ShardId shard, JsonNode leader) {
+        if (shard.equals(MetadataShard.ID)) {
+            throw new AdminException(
+                    "REFUSED", "the metadata shard is small, and has no witness: make that node a voter of it");
+        }
+        if (ClusterCalls.members(leader).stream()
+                .anyMatch(member -> !member.role().holdsData())) {
+            throw new AdminException(
+                    "REFUSED", "shard " + shard + " has a witness, and one at most; remove that first");
+        }
+        int level = leader.path("versions").path("featureLevel").asInt();
+        if (level < VersionSupport.WITNESS) {
+            throw new AdminException(
+                    "REFUSED",
+                    "shard " + shard + " is of feature level " + level + ", and a witness needs "
+                            + VersionSupport.WITNESS
+                            + "; raise it with 'quorate shards upgrade', for a standby at its primary");
         }
     }
 

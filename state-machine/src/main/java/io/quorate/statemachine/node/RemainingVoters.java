@@ -90,6 +90,23 @@ record RemainingVoters(ShardId shard, List<Voter> voters) {
         }
     }
 
+    /** A witness may have been brought up past one that is not well, on account of the others: none of those may leave then. */
+    boolean needOthers() {
+        return voters.stream().anyMatch(voter -> !voter.peer().role().holdsData())
+                && voters.stream()
+                        .anyMatch(voter -> voter.peer().role().holdsData()
+                                && voter.trouble().isPresent());
+    }
+
+    /** Why one that is well must stay, by {@link #needOthers}. */
+    AdminException needed(Peer leaving) {
+        return new AdminException(
+                TOO_FEW,
+                "node " + leaving.id().node() + " may have entries of shard " + shard
+                        + " that neither its witness nor these have: " + troubles()
+                        + "; remove those first, or let them catch up");
+    }
+
     /** Of those that are well and hold data, the one that has applied most. */
     Peer heir() {
         return well().stream()

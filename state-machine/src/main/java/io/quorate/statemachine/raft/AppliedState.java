@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,6 +101,11 @@ final class AppliedState {
         return stores instanceof WitnessStore.Factory;
     }
 
+    /** On a witness: as {@link WitnessStore.Factory#heldByVoters}. */
+    void heldByVoters(TermIndex entry) {
+        ((WitnessStore.Factory) stores).heldByVoters(entry);
+    }
+
     CheckpointStorage checkpoints() {
         return checkpoints;
     }
@@ -154,7 +160,9 @@ final class AppliedState {
     Optional<RuntimeException> unusable() {
         Optional<RuntimeException> why = Optional.empty();
         try {
-            replica.checkVersions();
+            if (!isWitness()) { // whose versions stay the first
+                replica.checkVersions();
+            }
             replica.checkSkips();
         } catch (UnsupportedVersionException | SkippedEntryAppliedException e) {
             why = Optional.of(e);

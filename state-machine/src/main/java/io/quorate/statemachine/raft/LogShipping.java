@@ -147,10 +147,15 @@ final class LogShipping implements ShardShipping {
     /** What is not refused here is logged, and all replicas stop at what they cannot read. */
     private Optional<Rejected> objectionTo(ShipRequest request) {
         LogRecord record = request.record();
+        boolean known = appends.isCurrent(); // first: a demotion may be applied meanwhile
         if (!standing().standby()) {
-            return Optional.of(new Rejected(
-                    RejectReason.OTHER_HISTORY,
-                    "shard " + shard.descriptor().shard() + " is no standby: it takes appends of its own"));
+            return Optional.of(
+                    known
+                            ? new Rejected(
+                                    RejectReason.OTHER_HISTORY,
+                                    "shard " + shard.descriptor().shard()
+                                            + " is no standby: it takes appends of its own")
+                            : ShardAppends.NOT_CURRENT);
         }
         Optional<Rejected> ofAll = standing()
                 .problem()

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.segment.LogIdentity;
 import java.util.UUID;
@@ -23,7 +22,7 @@ record ReplicaAssembly(HostConfig config, HostDirectory directory, NodeContext n
         AppliedState state = new AppliedState(
                 descriptor,
                 config.applications().create(descriptor.application()),
-                descriptor.isWitness(config.self()) ? withoutData(group) : config.stores(),
+                descriptor.isWitness(config.self()) ? new WitnessStore.Factory() : config.stores(),
                 directory.live(group),
                 marks,
                 committed);
@@ -36,10 +35,5 @@ record ReplicaAssembly(HostConfig config, HostDirectory directory, NodeContext n
                 machine,
                 new EntrySkips(machine, health, marks),
                 new CheckpointSchedule(config.checkpointInterval(), config.checkpointBytes(), System.nanoTime()));
-    }
-
-    private StateStoreFactory withoutData(UUID group) {
-        RaftView view = new RaftView(node.server(), RaftGroupId.valueOf(group), () -> -1);
-        return new WitnessStore.Factory(new Witnesses(view, group, node.peers())::heldByVoters);
     }
 }

@@ -31,13 +31,25 @@ final class ShardCheckpoints {
     CompletableFuture<Lsn> make(Duration timeout) {
         Executor background = shard.node().executors().background();
         Executor afterPurge = CompletableFuture.delayedExecutor(PURGE_SECONDS, TimeUnit.SECONDS, background);
-        return CompletableFuture.supplyAsync(this::makeNow, background).thenCompose(position -> {
+        return askVoters().thenApplyAsync(asked -> makeNow(), background).thenCompose(position -> {
             Optional<PurgedSegments> segments = segments();
             segments.ifPresent(PurgedSegments::hold);
             return letLogGo(timeout)
                     .thenApply(nothing -> position.lsn())
                     .whenComplete((lsn, failure) -> segments.ifPresent(held -> afterPurge.execute(held::free)));
         });
+    }
+
+    /** How far a witness may go. */
+    private CompletableFuture<Void> askVoters() {
+        AppliedState state = shard.state();
+        return state.isWitness()
+                ? shard.witnesses()
+                        .heldByVoters(
+                                state.appliedIndex().value(),
+                                shard.node().executors().workers())
+                        .thenAccept(held -> held.ifPresent(state::heldByVoters))
+                : CompletableFuture.completedFuture(null);
     }
 
     /** Empty if the group is closed. */

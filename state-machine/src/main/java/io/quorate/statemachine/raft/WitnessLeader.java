@@ -61,7 +61,7 @@ final class WitnessLeader {
         return shard.view()
                 .open()
                 .filter(division -> division.getInfo().isLeader())
-                .map(division -> division.getRaftLog().getNextIndex() - 1)
+                .map(division -> division.getRaftLog().getFlushIndex())
                 .map(last -> shard.view().peers().stream()
                         .filter(peer ->
                                 peer.role() == Role.VOTER && shard.senders().matchIndex(peer.id()) >= last)

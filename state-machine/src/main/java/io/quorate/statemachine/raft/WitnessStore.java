@@ -16,7 +16,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.LongFunction;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -35,24 +36,33 @@ final class WitnessStore implements StateStore, StateView {
 
     private static final String FILE = "WITNESS";
 
-    /** @param heldByVoters as {@link Witnesses#heldByVoters} */
-    record Factory(LongFunction<Optional<TermIndex>> heldByVoters) implements StateStoreFactory {
+    /** Of one replica, for as long as its group is open. */
+    static final class Factory implements StateStoreFactory {
+        private final AtomicReference<Position> held = new AtomicReference<>(Position.START);
+
+        /** The next checkpoint may be at an entry that was applied, since all voters with data hold it. */
+        void heldByVoters(TermIndex entry) {
+            advance(at(entry));
+        }
+
+        private void advance(Position next) {
+            held.updateAndGet(known -> next.index() > known.index() ? next : known);
+        }
+
         @Override
         public StateStore open(Path live, Optional<Path> checkpoint) {
-            return new WitnessStore(
-                    heldByVoters, checkpoint.map(WitnessStore::read).orElse(Position.START));
+            Position opened = checkpoint.map(WitnessStore::read).orElse(Position.START);
+            advance(opened);
+            return new WitnessStore(held::get, opened);
         }
     }
 
-    private final LongFunction<Optional<TermIndex>> heldByVoters;
+    private final Supplier<Position> held;
     private volatile Position position;
-    /** Of the newest checkpoint. */
-    private volatile Position held;
 
-    private WitnessStore(LongFunction<Optional<TermIndex>> heldByVoters, Position opened) {
-        this.heldByVoters = heldByVoters;
+    private WitnessStore(Supplier<Position> held, Position opened) {
+        this.held = held;
         this.position = opened;
-        this.held = opened;
     }
 
     private static Position read(Path checkpoint) {
@@ -89,18 +99,13 @@ final class WitnessStore implements StateStore, StateView {
 
     @Override
     public Position checkpoint(Path directory) {
-        Position next = heldByVoters
-                .apply(position.index())
-                .filter(entry -> entry.getIndex() > held.index())
-                .map(WitnessStore::at)
-                .orElse(held);
+        Position next = held.get();
         try {
             DurableFiles.createDirectories(directory);
             DurableFiles.writeAtomically(directory.resolve(FILE), next.encode().buffer());
         } catch (IOException e) {
             throw new StateStoreException("cannot write the checkpoint of a witness to " + directory, e);
         }
-        held = next;
         return next;
     }
 

@@ -7,12 +7,14 @@ import io.quorate.topology.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.ToLongFunction;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * Where the log of a witness may begin. Invariant: each voter with data holds the entry behind which it begins, or a majority without the
- * witness does. So while a majority is alive one of them has data and can be given the rest. Thread-safe; blocks for the answers of peers.
+ * witness does. So while a majority is alive one of them has data and can be given the rest. Thread-safe.
  *
  * <p>Source: Paris, "Voting with Witnesses" (1986); Lamport and Massa, "Cheap Paxos" (2004).
  */
@@ -31,10 +33,18 @@ record Witnesses(RaftView view, UUID group, PeerCalls peers) {
         return view.peers().stream().filter(peer -> peer.role() == Role.VOTER).toList();
     }
 
-    private Optional<LogState> ask(Peer peer, long index) {
-        return peers.logState(peer, group, index)
-                .handle((state, silent) -> Optional.ofNullable(state))
-                .join();
+    /** Empty where it does not answer. */
+    private CompletableFuture<Optional<LogState>> ask(Peer peer, long index) {
+        return peers.logState(peer, group, index).handle((state, silent) -> Optional.ofNullable(state));
+    }
+
+    /** The least that the answers of some peers come to; -1 if one is silent. */
+    private CompletableFuture<Long> least(List<Peer> voters, long index, ToLongFunction<LogState> measure) {
+        return voters.stream()
+                .map(voter -> ask(voter, index)
+                        .thenApply(state -> state.map(measure::applyAsLong).orElse(-1L)))
+                .reduce((one, other) -> one.thenCombine(other, Math::min))
+                .orElse(CompletableFuture.completedFuture(-1L));
     }
 
     /** Of a committed entry; a log that is empty behind a checkpoint knows no term. */
@@ -49,21 +59,21 @@ record Witnesses(RaftView view, UUID group, PeerCalls peers) {
      *
      * @param committed no later one is named
      */
-    Optional<TermIndex> heldByVoters(long committed) {
+    CompletableFuture<Optional<TermIndex>> heldByVoters(long committed, Executor worker) {
         List<Peer> voters = voters();
-        long index = voters.stream()
-                .mapToLong(voter -> ask(voter, -1).map(LogState::flushedIndex).orElse(-1L))
-                .map(flushed -> Math.min(flushed, committed))
-                .min()
-                .orElse(-1);
+        return least(voters, -1, LogState::flushedIndex)
+                .thenComposeAsync(flushed -> confirmed(voters, Math.min(flushed, committed)), worker);
+    }
+
+    /** What they have at an index may be of a deposed leader. */
+    private CompletableFuture<Optional<TermIndex>> confirmed(List<Peer> voters, long index) {
         long term = view.termAt(index);
         if (term < 0) {
-            return Optional.empty();
+            return CompletableFuture.completedFuture(Optional.empty());
         }
-        TermIndex entry = TermIndex.valueOf(term, index); // what they have there may be of a deposed leader
-        return Optional.of(entry).filter(own -> voters.stream().allMatch(voter -> ask(voter, index)
-                .filter(state -> has(state, entry) && state.flushedIndex() >= index)
-                .isPresent()));
+        TermIndex entry = TermIndex.valueOf(term, index);
+        return least(voters, index, state -> has(state, entry) ? state.flushedIndex() : -1)
+                .thenApply(flushed -> flushed >= index ? Optional.of(entry) : Optional.empty());
     }
 
     /**
@@ -79,7 +89,7 @@ record Witnesses(RaftView view, UUID group, PeerCalls peers) {
     }
 
     /**
-     * On a leader. A member is asked, since Ratis forgets how far a follower is when its connection breaks. A witness that is one and lacks
+     * On a leader; blocks. A member is asked, since Ratis forgets how far a follower is when its connection breaks. A witness that is one and lacks
      * a committed entry was not of the majority that committed it; a newcomer waits until all voters with data have it.
      *
      * @param checkpoint the last entry of this replica's
@@ -90,6 +100,7 @@ record Witnesses(RaftView view, UUID group, PeerCalls peers) {
             return !own && lacking(checkpoint.getIndex(), matched).isEmpty() ? Sending.POSITION : Sending.NOTHING;
         }
         return ask(follower, checkpoint.getIndex())
+                .join()
                 .map(state -> has(state, checkpoint) ? Sending.LOG : own ? Sending.NOTHING : Sending.POSITION)
                 .orElse(Sending.NOTHING);
     }

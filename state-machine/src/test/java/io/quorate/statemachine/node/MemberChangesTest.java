@@ -248,6 +248,19 @@ class MemberChangesTest {
         assertThat(removals).containsExactly("n4");
     }
 
+    @Test
+    void besideAWitnessNoVoterThatIsWellLeavesWhileAnotherLags() throws IOException {
+        serve("n4");
+        peers.set(3, peers.get(3).withRole(Role.WITNESS));
+        troubles.put("n2", replica -> replica.put("appliedIndex", 0));
+        leader = "n3";
+        assertThatThrownBy(this::removeFirst).hasMessageContaining("that neither its witness nor these have: n2");
+        assertThat(removals).isEmpty();
+        troubles.put("n1", replica -> replica.put("appliedIndex", 0));
+        removeFirst();
+        assertThat(removals).containsExactly("n3");
+    }
+
     /** It is no member until the leader is asked to take it out, and a voter from then on. */
     private void removeThirdWhileItIsLetIn() {
         Peer third = peers.remove(2);

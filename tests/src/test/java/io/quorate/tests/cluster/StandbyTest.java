@@ -95,9 +95,10 @@ class StandbyTest {
                         new InProcessCluster(directory.resolve("s"), List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = primary.found(3, "s1", Ledger.NAME);
             ShardDescriptor copy = standby.foundStandby(3, "s1", Ledger.NAME);
-            assertThat(append(standby.leader(copy), "mine"))
-                    .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
-                            .isEqualTo(RejectReason.STANDBY));
+            await("refused, once its leader has applied the log")
+                    .atMost(PATIENCE)
+                    .until(() -> append(standby.leader(copy), "mine") instanceof Rejected rejected
+                            && rejected.reason() == RejectReason.STANDBY);
             follow(primary, shard, standby, false);
             try (Shipping shipping = new Shipping(primary);
                     QuorateClient client = primary.client(UnaryOperator.identity());

@@ -54,7 +54,7 @@ class WitnessTest {
         cluster = new InProcessCluster(
                 directory,
                 (String node) -> List.of(() -> new Ledger(entry -> applying.add(node))),
-                config -> config.withRaft(SmallSegments.keeping(1, 1L << 20))
+                config -> config.withRaft(SmallSegments.keeping(1, 64 << 10))
                         .withCheckpoints(Duration.ofMillis(300), 1 << 20));
     }
 
@@ -100,8 +100,9 @@ class WitnessTest {
         String payload = acknowledged.size() + " ".repeat(12_000);
         Committed committed = (Committed) await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
+                .pollInSameThread()
                 .until(
-                        () -> cluster.leader(shard)
+                        () -> replica(cluster.leaderNow(shard).orElseGet(() -> cluster.awaitLeader(shard)))
                                 .append(
                                         StandbyPair.record(System.nanoTime() + payload),
                                         WriteConcern.MAJORITY,

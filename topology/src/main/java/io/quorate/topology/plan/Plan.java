@@ -124,15 +124,24 @@ public final class Plan {
                 steps.add(new Step.Add(shard, node, role));
             }
         });
-        // a witness comes last: there is one at a time, and it begins only while all voters with data answer
-        for (NodeId node : before.members().keySet()) {
-            if (!form.members().containsKey(node)) {
-                steps.add(new Step.Remove(shard, node));
-            }
-        }
+        // one witness at a time: the old one leaves before the new one comes, and others behind that
+        removeOthers(shard, with(Role.WITNESS, before), form, steps);
         with(Role.WITNESS, form).stream()
                 .filter(node -> !before.members().containsKey(node))
                 .forEach(node -> steps.add(new Step.Add(shard, node, Role.WITNESS)));
+        removeOthers(
+                shard,
+                before.members().keySet().stream()
+                        .filter(node -> before.members().get(node).holdsData())
+                        .toList(),
+                form,
+                steps);
+    }
+
+    private static void removeOthers(ShardId shard, List<NodeId> members, Shard form, List<Step> steps) {
+        members.stream()
+                .filter(node -> !form.members().containsKey(node))
+                .forEach(node -> steps.add(new Step.Remove(shard, node)));
     }
 
     static List<NodeId> with(Role role, Shard shard) {
