@@ -2,6 +2,7 @@ package io.quorate.wal.stripe.chunk;
 
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,6 +28,11 @@ public interface ChunkNodes {
     /** What a node shares with those that may fail together with it; empty if nobody has said. */
     default String zone(NodeId node) {
         return "";
+    }
+
+    /** Those that are spare, or are to hold no chunks; all others are {@link ChunkUse#NORMAL}. */
+    default Map<NodeId, ChunkUse> setAside() {
+        return Map.of();
     }
 
     /**

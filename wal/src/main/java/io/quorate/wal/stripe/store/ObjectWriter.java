@@ -9,6 +9,7 @@ import io.quorate.wal.stripe.StripeCommand.Delete;
 import io.quorate.wal.stripe.StripeCommand.Publish;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -44,11 +45,12 @@ final class ObjectWriter {
 
     StripedObject write(InputStream content) throws IOException {
         Survey survey = Survey.take(log, nodes);
+        NodeChoice choice = new NodeChoice(survey, nodes::zone, Set.of(ChunkUse.NORMAL));
         while (true) {
-            StripedObject draft = begin(choose(survey));
+            StripedObject draft = begin(choose(survey, choice));
             ChunkTargets targets = targets(draft);
             unfit.putAll(targets.failures());
-            boolean othersLeft = survey.held().size() - unfit.size() >= redundancy.width();
+            boolean othersLeft = choice.nodes().size() - unfit.size() >= redundancy.width();
             if (targets.failures().isEmpty() || !othersLeft) {
                 return write(draft, targets, content);
             }
@@ -56,8 +58,7 @@ final class ObjectWriter {
         }
     }
 
-    private List<NodeId> choose(Survey survey) throws TooFewNodesException {
-        NodeChoice choice = new NodeChoice(survey, nodes::zone);
+    private List<NodeId> choose(Survey survey, NodeChoice choice) throws TooFewNodesException {
         List<NodeId> seats = new ArrayList<>();
         Set<NodeId> excluded = new HashSet<>(unfit.keySet());
         while (seats.size() < redundancy.width()) {
@@ -66,10 +67,11 @@ final class ObjectWriter {
                     .filter(other -> wanted.form().areCopies(seat, other))
                     .mapToObj(seats::get)
                     .toList();
-            NodeId next = choice.take(List.of(), excluded, copies.isEmpty() ? seats : copies, 0)
+            NodeId next = choice.take(wanted.name(), List.of(), excluded, copies.isEmpty() ? seats : copies, 0)
                     .orElseThrow(() -> new TooFewNodesException(redundancy + " needs " + redundancy.width()
                             + " nodes, and " + seats.size() + " answer"
-                            + (survey.silent().isEmpty() ? "" : "; these do not: " + survey.silent())));
+                            + (survey.silent().isEmpty() ? "" : "; these do not: " + survey.silent())
+                            + choice.textOfSetAside()));
             seats.add(next);
             excluded.add(next);
         }

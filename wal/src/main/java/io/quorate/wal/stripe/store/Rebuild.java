@@ -8,6 +8,7 @@ import io.quorate.wal.stripe.StripeCommand.Move;
 import io.quorate.wal.stripe.StripeCommand.Settle;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import io.quorate.wal.stripe.store.Survey.Condition;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,6 +28,9 @@ import java.util.function.Consumer;
 /**
  * Writes lost chunks anew, object after object: makes them of the others, on a node that the shard's log has named for them before, and lets
  * that log say that they count from now on. Whoever began it later wins; one that was broken off goes on where it was.
+ *
+ * <p>Chunks that are there and only have to move count where they are until then. They come last, so that they take neither time nor a node from
+ * those that are missing.
  */
 public final class Rebuild {
     private static final int MOST_ATTEMPTS = 10;
@@ -50,8 +54,8 @@ public final class Rebuild {
      * What is to be done.
      *
      * @param gone nodes that are not to hold anything any more, whether they answer or not; silent ones that are not among them are waited
-     *     for
-     * @param spares nodes that are taken before others
+     *     for. Those of {@link ChunkUse#NONE} need not be named
+     * @param spares nodes that are taken before others, whatever their zones
      * @param bytesPerSecond of chunks to write at most; 0 for no limit
      * @param gentle whether to work for a quarter of the time only, so that others have the disks, the network and the processors
      */
@@ -111,35 +115,45 @@ public final class Rebuild {
 
     /** @param stop asked between stripes */
     Report run(Survey survey, BooleanSupplier stop) throws IOException {
-        NodeChoice choice = new NodeChoice(survey, nodes::zone);
-        Map<StripedObject, Set<Integer>> lost = new LinkedHashMap<>();
+        NodeChoice choice = new NodeChoice(survey, nodes::zone, Set.of(ChunkUse.NORMAL, ChunkUse.SPARE));
+        Map<StripedObject, Set<Integer>> missing = new LinkedHashMap<>();
+        Map<StripedObject, Set<Integer>> moving = new LinkedHashMap<>();
         for (StripedObject object : survey.objects().published()) {
-            Set<Integer> seats = lostSeats(survey, object);
-            if (!seats.isEmpty()) {
-                lost.put(object, seats);
-                totalBytes += seats.size() * object.form().seatBytes(object.length());
+            for (int seat : lostSeats(survey, object, choice)) {
+                (survey.condition(object, seat) == Condition.HELD ? moving : missing)
+                        .computeIfAbsent(object, first -> new HashSet<>())
+                        .add(seat);
+                totalBytes += object.form().seatBytes(object.length());
             }
         }
+        rebuildAll(missing, "has lost", choice, stop);
+        rebuildAll(moving, "is to give up", choice, stop);
+        return new Report(rebuilt, doneBytes, left);
+    }
+
+    /** @param why what a node has to do with these chunks, for messages */
+    private void rebuildAll(Map<StripedObject, Set<Integer>> lost, String why, NodeChoice choice, BooleanSupplier stop)
+            throws IOException {
         for (Map.Entry<StripedObject, Set<Integer>> entry : lost.entrySet()) {
             try {
-                rebuild(entry.getKey(), entry.getValue(), choice, stop);
+                rebuild(entry.getKey(), entry.getValue(), why, choice, stop);
             } catch (RefusedException | UnreadableException e) {
                 left.add(entry.getKey().name() + ": " + e.getMessage());
             }
         }
-        return new Report(rebuilt, doneBytes, left);
     }
 
-    /** Seats whose chunks are lost, or that somebody began to write elsewhere. */
-    private Set<Integer> lostSeats(Survey survey, StripedObject object) throws IOException {
+    /** Seats whose chunks are lost, or are to leave their node, or that somebody began to write elsewhere. */
+    private Set<Integer> lostSeats(Survey survey, StripedObject object, NodeChoice choice) throws IOException {
         Set<Integer> lost = new HashSet<>();
         for (int number = 0; number < object.seats().size(); number++) {
             Seat seat = object.seats().get(number);
-            boolean gone = plan.gone.contains(seat.place().node());
+            NodeId node = seat.place().node();
+            boolean gone = plan.gone.contains(node) || survey.use(node) == ChunkUse.NONE;
             if (gone || survey.condition(object, number) == Condition.LOST) {
                 lost.add(number);
             } else if (seat.next().isPresent()) {
-                if (survey.held().containsKey(seat.next().get().node())) {
+                if (isUsable(seat.next().get().node(), choice)) {
                     lost.add(number);
                 } else { // they stay where they are
                     settle(object, number, seat.place().epoch());
@@ -153,7 +167,7 @@ public final class Rebuild {
      * Tries other nodes where one does not take its chunks, as long as there are any. Somebody else may do the same just now: who comes second
      * helps, or finds it done.
      */
-    private void rebuild(StripedObject object, Set<Integer> lost, NodeChoice choice, BooleanSupplier stop)
+    private void rebuild(StripedObject object, Set<Integer> lost, String why, NodeChoice choice, BooleanSupplier stop)
             throws IOException {
         for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
             if (stop.getAsBoolean()) {
@@ -173,10 +187,11 @@ public final class Rebuild {
             Map<Integer, Place> places = places(now, missing, choice);
             if (places.isEmpty()) {
                 missing.forEach(seat -> left.add(object.name() + ": no node is left for the chunks that "
-                        + object.seats().get(seat).place().node() + " has lost; "
+                        + object.seats().get(seat).place().node() + " " + why + "; "
                         + object.form().redundancy() + " needs "
                         + object.seats().size()
-                        + " nodes that take chunks, each for one of a stripe" + (unfit.isEmpty() ? "" : "; " + unfit)));
+                        + " nodes that take chunks, each for one of a stripe" + (unfit.isEmpty() ? "" : "; " + unfit)
+                        + choice.textOfSetAside()));
                 return;
             }
             write(now, missing, places, stop);
@@ -228,7 +243,7 @@ public final class Rebuild {
         long bytes = object.form().seatBytes(object.length());
         Optional<NodeId> node = isUsable(seat.place().node(), choice)
                 ? Optional.of(seat.place().node())
-                : choice.take(plan.spares, taken, others, bytes);
+                : choice.take(object.name(), plan.spares, taken, others, bytes);
         if (node.isEmpty()) {
             return Optional.empty();
         }

@@ -56,7 +56,7 @@ public final class StripedStore {
     }
 
     /**
-     * Writes an object on the nodes that hold the least.
+     * Writes an object on the nodes that hold the least of this shard, and are not set aside.
      *
      * @return where it lies: on {@link Redundancy#chunksToAcknowledge()} nodes at least, durably; what nodes lack that failed meanwhile is
      *     to be rebuilt
@@ -103,7 +103,7 @@ public final class StripedStore {
     }
 
     /**
-     * Writes chunks anew that nodes have lost.
+     * Writes chunks anew that nodes have lost, and then those of nodes that are to hold none.
      *
      * @param progress hears of it about once a stripe
      */

@@ -8,6 +8,7 @@ import io.quorate.wal.stripe.chunk.ChunkFile;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.ChunkRequest;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import io.quorate.wal.stripe.chunk.HeldChunks;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,13 +33,15 @@ import java.util.stream.Stream;
  * @param objects the same afterwards
  * @param held files of chunks, of nodes that answered
  * @param silent what is wrong with the others
+ * @param setAside nodes that are spare, or are to hold no chunks
  */
 public record Survey(
         UUID group,
         Listing before,
         Listing objects,
         Map<NodeId, Map<ChunkFile, HeldChunks>> held,
-        Map<NodeId, String> silent) {
+        Map<NodeId, String> silent,
+        Map<NodeId, ChunkUse> setAside) {
     /** How it is with the chunks of a seat. */
     public enum Condition {
         /** There. */
@@ -67,7 +70,7 @@ public record Survey(
                 silent.put(node, StripeSource.asChunkException(e).getMessage());
             }
         });
-        return new Survey(log.group(), before, log.objects(), held, silent);
+        return new Survey(log.group(), before, log.objects(), held, silent, new TreeMap<>(nodes.setAside()));
     }
 
     private static CompletableFuture<Map<ChunkFile, HeldChunks>> list(
@@ -137,6 +140,11 @@ public record Survey(
             return Stream.concat(Stream.of(seat.place()), seat.next().stream())
                     .map(place -> ChunkFile.of(group, object, number, place.epoch()));
         });
+    }
+
+    /** Which chunks a node is given. */
+    public ChunkUse use(NodeId node) {
+        return setAside.getOrDefault(node, ChunkUse.NORMAL);
     }
 
     /** Bytes of chunks that a node has; 0 if it does not answer. */

@@ -17,6 +17,7 @@ import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.ChunkRequest;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
 import io.quorate.wal.stripe.chunk.ChunkStore;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -30,18 +31,18 @@ import java.util.random.RandomGenerator;
 
 /** A shard's log and nodes with simulated disks, and clients of which each may die at any of its calls, before or after it took effect. */
 final class StripeWorld {
-    private final UUID group = new UUID(17, 17);
-
     private final RandomGenerator random;
     private final StripedObjects objects = new StripedObjects();
     private final Map<NodeId, Node> nodes = new TreeMap<>();
     private final Set<NodeId> removed = new HashSet<>();
     private final Map<NodeId, String> zones = new TreeMap<>();
+    private final Map<NodeId, ChunkUse> setAside = new TreeMap<>();
     /** Whether the log answers with what it knew when the client began: a bug that no client survives. */
     private final boolean answersLate;
 
     private final Map<Operation, Integer> asked = new EnumMap<>(Operation.class);
 
+    private UUID group = new UUID(17, 17);
     private boolean logIsAway;
     private long lsn = 100;
     private long millis;
@@ -141,6 +142,15 @@ final class StripeWorld {
         zones.put(node, zone);
     }
 
+    void setAside(NodeId node, ChunkUse use) {
+        setAside.put(node, use);
+    }
+
+    /** Is another shard on nodes of the same names; before anything is written. */
+    void regroup(UUID other) {
+        group = other;
+    }
+
     void pass(long someMillis) {
         millis += someMillis;
     }
@@ -212,6 +222,11 @@ final class StripeWorld {
         @Override
         public String zone(NodeId node) {
             return zones.getOrDefault(node, "");
+        }
+
+        @Override
+        public Map<NodeId, ChunkUse> setAside() {
+            return setAside;
         }
 
         @Override

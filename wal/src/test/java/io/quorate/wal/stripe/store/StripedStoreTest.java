@@ -115,18 +115,24 @@ class StripedStoreTest {
     void nodesThatDoNotTakeChunksAreReplacedByOthers() throws IOException {
         StripeWorld world = new StripeWorld(7, random);
         StripedStore store = world.client();
-        world.disk(new NodeId("n1")).losePowerAt(1);
+        NodeId unfit = nodesOf(write(new StripeWorld(7, random).client(), "a", "raid5:3+1", new byte[0]))
+                .get(0);
+        world.disk(unfit).losePowerAt(1);
         StripedObject object = write(store, "a", "raid5:3+1", content(random, 50_000));
         assertThat(object.held()).hasSize(4);
-        assertThat(nodesOf(object)).doesNotContain(new NodeId("n1"));
+        assertThat(nodesOf(object)).doesNotContain(unfit);
         NodeId gone = nodesOf(object).get(0);
         world.stop(gone);
-        NodeId spare = new NodeId("n7");
+        NodeId spare = world.all().stream()
+                .filter(node -> !world.isDown(node) && !object.nodes().contains(node))
+                .findFirst()
+                .orElseThrow();
         world.disk(spare).losePowerAt(5);
         Rebuild.Report report = store.rebuild(new Rebuild.Plan(Set.of(gone), Set.of(spare), 0), progress -> {});
         assertThat(report.left()).isEmpty();
         assertThat(report.seats()).isEqualTo(1);
         assertThat(nodesOf(store.find("a").orElseThrow())).doesNotContain(gone, spare);
+        assertThat(List.of(unfit, spare)).as("both were tried").allMatch(world::isDown);
     }
 
     @Test
