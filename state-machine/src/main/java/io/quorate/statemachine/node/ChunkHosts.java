@@ -5,7 +5,6 @@ import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.stripe.ChunkHost;
 import io.quorate.topology.NodeId;
-import io.quorate.topology.PeerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -71,10 +70,8 @@ final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
         Map<NodeId, ChunkHost> hosts = new TreeMap<>();
         for (JsonNode node : calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), calls.deadline())
                 .path("nodes")) {
-            hosts.put(
-                    PeerId.parse(node.path("peer").asText()).node(),
-                    new ChunkHost(
-                            node.path("address").asText(), node.path("zone").asText()));
+            NodeRecord record = NodeRecord.read(node);
+            hosts.put(record.node(), new ChunkHost(record.address(), record.zone(), record.chunks()));
         }
         return Map.copyOf(hosts);
     }

@@ -14,6 +14,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -124,6 +125,12 @@ public final class ClusterAdmin implements AutoCloseable {
     public JsonNode placeNode(NodeId node, String zone) {
         ObjectNode arguments = ClusterCalls.none().put("node", node.value()).put("zone", zone);
         return calls.onLeader(MetadataShard.ID, "nodes.place", arguments, calls.deadline());
+    }
+
+    /** Says which chunks of striped objects a node is given, in all shards. Answers with its record. */
+    public JsonNode useNode(NodeId node, ChunkUse chunks) {
+        ObjectNode arguments = ClusterCalls.none().put("node", node.value()).put("chunks", chunks.toString());
+        return calls.onLeader(MetadataShard.ID, "nodes.use", arguments, calls.deadline());
     }
 
     /**
@@ -290,22 +297,12 @@ public final class ClusterAdmin implements AutoCloseable {
         calls.eventually(deadline, "removal of shard " + shard, () -> {
             for (JsonNode record : shards().path("shards")) {
                 if (record.path("descriptor").path("shard").asText().equals(shard.value())) {
-                    throw new AdminException("REMOVING", stillThere(ShardRecord.read((ObjectNode) record)));
+                    throw new AdminException(
+                            "REMOVING", ShardRecord.read((ObjectNode) record).textOfRemoving());
                 }
             }
             return ClusterCalls.none();
         });
-    }
-
-    private static String stillThere(ShardRecord record) {
-        List<String> waiting = record.descriptor().peers().stream()
-                .map(peer -> peer.id().node())
-                .filter(node -> !record.done().contains(node))
-                .map(NodeId::value)
-                .toList();
-        return "shard " + record.descriptor().shard() + " is being removed, and " + String.join(", ", waiting)
-                + " still must delete it; start what is down. A node that never comes back is removed from the cluster with"
-                + " 'quorate nodes remove NODE', and the removal of the shard is done then";
     }
 
     /** A shard's leader as seen by itself, with its members: the status of the shard on the leader's node. */

@@ -16,6 +16,7 @@ import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.TierPolicy;
 import io.quorate.wal.stripe.UserFiles;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import io.quorate.wal.stripe.store.ObjectLog;
 import io.quorate.wal.stripe.store.RefusedException;
 import io.quorate.wal.stripe.store.StripedStore;
@@ -88,13 +89,16 @@ public final class ClusterObjects implements AutoCloseable {
 
         /** The policy is a part of the topology, whose version grows behind it: no file that shows the old policy has the new version. */
         private Lsn tier(StripeCommand.Tier tier) throws IOException {
+            Map<NodeId, ChunkUse> aside = nodes.setAside();
             Optional<Redundancy> tooWide = tier.policy()
                     .map(policy -> policy.form().redundancy())
-                    .filter(redundancy -> redundancy.width() > nodes.all().size());
+                    .filter(redundancy -> redundancy.width() > nodes.all().size() - aside.size());
             if (tooWide.isPresent()) {
-                throw new TooFewNodesException(
-                        tooWide.get() + " needs " + tooWide.get().width() + " nodes, and the cluster has "
-                                + nodes.all().size() + "; add nodes with 'quorate nodes add'");
+                throw new TooFewNodesException(tooWide.get() + " needs "
+                        + tooWide.get().width() + " nodes, and the cluster has "
+                        + nodes.all().size()
+                        + (aside.isEmpty() ? "" : ", of which these are set aside ('quorate nodes chunks'): " + aside)
+                        + "; add nodes with 'quorate nodes add'");
             }
             Lsn lsn = commit(tier);
             try {

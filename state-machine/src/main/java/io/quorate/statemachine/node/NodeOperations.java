@@ -100,6 +100,7 @@ final class NodeOperations implements AdminHandler {
         reads.put("nodes.standing", arguments -> nodes().standing(arguments));
         changes.put("nodes.register", arguments -> nodes().register(arguments));
         changes.put("nodes.place", arguments -> nodes().place(arguments));
+        changes.put("nodes.use", arguments -> nodes().use(arguments));
         changes.put("nodes.remove", arguments -> nodes().remove(arguments));
         changes.put("node.dismiss", this::dismiss);
         reads.put("routes.list", arguments -> RouteOperations.list(new MetadataShard(metadata())));

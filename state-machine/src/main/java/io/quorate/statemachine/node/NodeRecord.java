@@ -6,6 +6,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -15,11 +16,13 @@ import java.util.TreeSet;
  * @param peer the node in the present life of its disk, or the last one
  * @param address where it listens, or did
  * @param zone what it shares with the nodes that may fail together with it, such as a rack; empty if nobody has said
+ * @param chunks which chunks of striped objects it is given
  * @param state whether it is part of the cluster
  * @param joined how often it was made a member of a shard: who looked before that happened sees that the document changed
  * @param removed lives of its disk that were removed from the cluster: none of them comes back
  */
-record NodeRecord(PeerId peer, String address, String zone, State state, long joined, Set<PeerId> removed) {
+record NodeRecord(
+        PeerId peer, String address, String zone, ChunkUse chunks, State state, long joined, Set<PeerId> removed) {
     /** Life of a node in the metadata. */
     enum State {
         REGISTERED,
@@ -44,7 +47,7 @@ record NodeRecord(PeerId peer, String address, String zone, State state, long jo
 
     /** A node that is new. */
     static NodeRecord of(PeerId peer, String address) {
-        return new NodeRecord(peer, address, "", State.REGISTERED, 0, Set.of());
+        return new NodeRecord(peer, address, "", ChunkUse.NORMAL, State.REGISTERED, 0, Set.of());
     }
 
     static String key(NodeId node) {
@@ -66,22 +69,26 @@ record NodeRecord(PeerId peer, String address, String zone, State state, long jo
      */
     NodeRecord registered(PeerId now, String nowAt) {
         checkNotRemoved(now);
-        return new NodeRecord(now, nowAt, zone, State.REGISTERED, joined, removed);
+        return new NodeRecord(now, nowAt, zone, chunks, State.REGISTERED, joined, removed);
     }
 
     /** The same, a member of one more shard. */
     NodeRecord joins() {
-        return new NodeRecord(peer, address, zone, state, joined + 1, removed);
+        return new NodeRecord(peer, address, zone, chunks, state, joined + 1, removed);
     }
 
     NodeRecord in(String otherZone) {
-        return new NodeRecord(peer, address, otherZone, state, joined, removed);
+        return new NodeRecord(peer, address, otherZone, chunks, state, joined, removed);
+    }
+
+    NodeRecord given(ChunkUse otherChunks) {
+        return new NodeRecord(peer, address, zone, otherChunks, state, joined, removed);
     }
 
     NodeRecord remove() {
         Set<PeerId> all = new TreeSet<>(removed);
         all.add(peer);
-        return new NodeRecord(peer, address, "", State.REMOVED, joined, all);
+        return new NodeRecord(peer, address, "", ChunkUse.NORMAL, State.REMOVED, joined, all);
     }
 
     /** @throws AdminException {@code REMOVED_NODE} if this life of the node's disk was removed from the cluster */
@@ -106,6 +113,9 @@ record NodeRecord(PeerId peer, String address, String zone, State state, long jo
         if (!zone.isEmpty()) {
             node.put("zone", zone);
         }
+        if (chunks != ChunkUse.NORMAL) {
+            node.put("chunks", chunks.toString());
+        }
         node.put("state", state.name());
         node.put("joined", joined);
         node.putArray("removed");
@@ -122,6 +132,7 @@ record NodeRecord(PeerId peer, String address, String zone, State state, long jo
                     PeerId.parse(node.path("peer").asText()),
                     node.path("address").asText(),
                     node.path("zone").asText(),
+                    ChunkUse.parse(node.path("chunks").asText(ChunkUse.NORMAL.toString())),
                     State.valueOf(node.path("state").asText(State.REGISTERED.name())),
                     node.path("joined").asLong(),
                     removed);

@@ -8,6 +8,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Zones;
 import io.quorate.wal.log.VersionRange;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -66,6 +67,18 @@ final class NodeRegistry {
         ObjectNode placed = NodeRecord.read(before).in(zone).write();
         metadata.replace(NodeRecord.key(node), Optional.of(before), Optional.of(placed));
         return placed;
+    }
+
+    /** Says which chunks a node is given: {@code {node, chunks}}. Answers with its record. */
+    JsonNode use(JsonNode arguments) {
+        NodeId node = DescriptorJson.parse(() -> new NodeId(DescriptorJson.text(arguments, "node")));
+        ChunkUse chunks = DescriptorJson.parse(() -> ChunkUse.parse(DescriptorJson.text(arguments, "chunks")));
+        ObjectNode before = metadata.get(NodeRecord.key(node))
+                .filter(document -> NodeRecord.read(document).isRegistered())
+                .orElseThrow(() -> unknown(node));
+        ObjectNode after = NodeRecord.read(before).given(chunks).write();
+        metadata.replace(NodeRecord.key(node), Optional.of(before), Optional.of(after));
+        return after;
     }
 
     private AdminException unknown(NodeId node) {

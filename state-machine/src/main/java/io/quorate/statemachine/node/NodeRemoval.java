@@ -98,8 +98,8 @@ final class NodeRemoval {
             throw new AdminException(
                     "HOLDS_CHUNKS",
                     "node " + node + " is alive and holds chunks of striped files of " + String.join(", ", having)
-                            + "; have them moved first, with 'quorate raid rebuild SHARD --without " + node
-                            + "' for each, or stop the node, and they are made anew on others some ten minutes later");
+                            + "; have them moved first, with 'quorate nodes chunks " + node
+                            + " none', or stop the node, and they are made anew on others some ten minutes later");
         }
     }
 

@@ -136,4 +136,16 @@ record ShardRecord(
     static Optional<String> firstStateIn(JsonNode node) {
         return Optional.ofNullable(node.path(PreloadOperations.FIRST_STATE).textValue());
     }
+
+    /** What is said to whoever waits for its removal. */
+    String textOfRemoving() {
+        List<String> waiting = descriptor.peers().stream()
+                .map(peer -> peer.id().node())
+                .filter(node -> !done.contains(node))
+                .map(NodeId::value)
+                .toList();
+        return "shard " + descriptor.shard() + " is being removed, and " + String.join(", ", waiting)
+                + " still must delete it; start what is down. A node that never comes back is removed from the cluster with"
+                + " 'quorate nodes remove NODE', and the removal of the shard is done then";
+    }
 }

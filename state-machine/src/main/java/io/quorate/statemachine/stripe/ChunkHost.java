@@ -1,5 +1,6 @@
 package io.quorate.statemachine.stripe;
 
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.Objects;
 
 /**
@@ -7,10 +8,12 @@ import java.util.Objects;
  *
  * @param address {@code host:port} at which it serves clients
  * @param zone as in {@link io.quorate.wal.stripe.chunk.ChunkNodes#zone}
+ * @param use which chunks it is given
  */
-public record ChunkHost(String address, String zone) {
+public record ChunkHost(String address, String zone, ChunkUse use) {
     public ChunkHost {
         Objects.requireNonNull(address, "address");
         Objects.requireNonNull(zone, "zone");
+        Objects.requireNonNull(use, "use");
     }
 }

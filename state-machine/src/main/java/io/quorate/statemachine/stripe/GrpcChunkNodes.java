@@ -16,10 +16,12 @@ import io.quorate.wal.stripe.chunk.ChunkException.Problem;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.ChunkRequest;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -61,6 +63,14 @@ public final class GrpcChunkNodes implements ChunkNodes, AutoCloseable {
     public String zone(NodeId node) {
         ChunkHost host = hosts.get().get(node);
         return host == null ? "" : host.zone();
+    }
+
+    @Override
+    public Map<NodeId, ChunkUse> setAside() {
+        Map<NodeId, ChunkUse> uses = new TreeMap<>();
+        hosts.get().forEach((node, host) -> uses.put(node, host.use()));
+        uses.values().removeIf(ChunkUse.NORMAL::equals);
+        return uses;
     }
 
     @Override

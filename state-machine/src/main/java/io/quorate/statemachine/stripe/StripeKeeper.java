@@ -215,6 +215,9 @@ public final class StripeKeeper implements AutoCloseable {
                     report.bytes());
         }
         report.left().forEach(line -> log.warn("[{}] {}", shard.descriptor().shard(), line));
+        if (report.seats() > 0) { // not all of them were missing, where a node is emptied
+            own.metrics.surveyed(store.survey());
+        }
     }
 
     /** Nodes that no shard's survey has heard of for long; what was noted before a pause says nothing. */

@@ -51,9 +51,7 @@ final class StripeMetrics {
                 .sum();
     }
 
-    /** Since the last survey, by the same thread. */
     void rebuilt(Rebuild.Report report) {
-        missing = Math.max(0, missing - report.seats());
         problems = report.left().size();
         count("rebuilt.bytes", report.bytes());
     }

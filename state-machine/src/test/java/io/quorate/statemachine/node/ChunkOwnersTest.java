@@ -13,6 +13,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.stripe.chunk.ChunkFile;
 import io.quorate.wal.stripe.chunk.ChunkRequest;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import io.quorate.wal.stripe.store.GroupSweep;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,7 +56,8 @@ class ChunkOwnersTest {
 
     /** What somebody has who takes the node's address for that of a node of a cluster. */
     private static GrpcChunkNodes takenFor(ClusterId cluster, NodeId name) {
-        return new GrpcChunkNodes(() -> cluster, () -> Map.of(name, new ChunkHost(address, "")), Optional.empty());
+        return new GrpcChunkNodes(
+                () -> cluster, () -> Map.of(name, new ChunkHost(address, "", ChunkUse.NORMAL)), Optional.empty());
     }
 
     /** Begins a file of a group, and answers with where it lies. */

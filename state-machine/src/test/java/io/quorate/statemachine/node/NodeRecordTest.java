@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import static io.quorate.wal.stripe.chunk.ChunkUse.NORMAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -57,14 +59,25 @@ class NodeRecordTest {
     }
 
     @Test
+    void aSpareIsOneUntilItIsRemoved() {
+        NodeRecord spare = NEW.in("rack-a").given(ChunkUse.SPARE);
+        assertThat(spare.zone()).isEqualTo("rack-a");
+        NodeRecord later = NodeRecord.read(
+                spare.in("rack-b").joins().registered(SECOND, "127.0.0.1:7002").write());
+        assertThat(later.chunks()).isEqualTo(ChunkUse.SPARE);
+        assertThat(spare.remove().registered(SECOND, ADDRESS).chunks()).isEqualTo(NORMAL);
+    }
+
+    @Test
     void whatCannotBeIsRefused() {
-        assertThatThrownBy(() -> new NodeRecord(FIRST, "here", "", NodeRecord.State.REGISTERED, 0, Set.of()))
+        assertThatThrownBy(() -> new NodeRecord(FIRST, "here", "", NORMAL, NodeRecord.State.REGISTERED, 0, Set.of()))
                 .hasMessageContaining("here");
-        assertThatThrownBy(() -> new NodeRecord(FIRST, ADDRESS, "", NodeRecord.State.REGISTERED, -1, Set.of()))
+        assertThatThrownBy(() -> new NodeRecord(FIRST, ADDRESS, "", NORMAL, NodeRecord.State.REGISTERED, -1, Set.of()))
                 .hasMessageContaining("joined");
-        assertThatThrownBy(() -> new NodeRecord(FIRST, ADDRESS, "", NodeRecord.State.REGISTERED, 0, Set.of(FIRST)))
+        assertThatThrownBy(
+                        () -> new NodeRecord(FIRST, ADDRESS, "", NORMAL, NodeRecord.State.REGISTERED, 0, Set.of(FIRST)))
                 .hasMessageContaining("removed");
-        assertThatThrownBy(() -> new NodeRecord(FIRST, ADDRESS, "", NodeRecord.State.REMOVED, 0, Set.of()))
+        assertThatThrownBy(() -> new NodeRecord(FIRST, ADDRESS, "", NORMAL, NodeRecord.State.REMOVED, 0, Set.of()))
                 .hasMessageContaining("removed");
     }
 }

@@ -157,6 +157,7 @@ class NodeRegistryTest {
         JsonNode removed = registry.remove(removal("n2").put("peer", GUEST.toString()));
         assertThat(registry.remove(removal("n2").put("peer", GUEST.toString()))).hasToString(removed.toString());
         assertThat(registry.registered()).doesNotContainKey(GUEST.node());
+        assertRefused("UNKNOWN_NODE", () -> registry.use(removal("n2").put("chunks", "none")), "no node n2");
         assertRefused("REMOVED_NODE", () -> register(GUEST, ADDRESS), GUEST + " was removed", "peers add");
         ObjectNode who = DescriptorJson.object().put("peer", GUEST.toString());
         assertThat(registry.standing(who).path("removed").asText()).contains("was removed");
@@ -176,9 +177,11 @@ class NodeRegistryTest {
         assertRefused("NAME_TAKEN", () -> register(second, "127.0.0.1:3"), GUEST + " at " + ADDRESS, "nodes remove n2");
         PeerId stranger = new PeerId(new NodeId("n3"), new Incarnation(3));
         assertRefused("ADDRESS_IN_USE", () -> register(stranger, ADDRESS), ADDRESS + " is that of " + GUEST);
+        registry.use(DescriptorJson.object().put("node", "n2").put("chunks", "spare"));
         register(second, ADDRESS); // a wiped disk
         register(second, "127.0.0.1:3"); // it moved
         register(stranger, ADDRESS);
         assertThat(registry.registered()).hasSize(3);
+        assertThat(registry.registered().get(GUEST.node()).chunks()).hasToString("spare");
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import io.quorate.wal.stripe.store.NewObject;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.ByteArrayInputStream;
@@ -77,7 +78,7 @@ class StripeKeeperTest {
     }
 
     @Test
-    void aHolderThatIsSilentForTenMinutesIsReplacedAndEmptiedWhenItIsBack() throws IOException {
+    void aHolderThatIsSilentForTenMinutesIsReplacedAndEmptiedAndServesAsASpare() throws IOException {
         cluster.nodes.stop(holder(0));
         for (int minute = 0; minute < 10; minute++) {
             cluster.lookAfter(1);
@@ -92,6 +93,17 @@ class StripeKeeperTest {
         assertThat(files(0)).hasSize(1);
         cluster.lookAfter(10);
         assertThat(files(0)).isEmpty();
+
+        cluster.use(holder(0), ChunkUse.SPARE);
+        cluster.use(holder(1), ChunkUse.NONE);
+        cluster.nodes.stop(holder(2));
+        cluster.lookAfter(10);
+        assertThat(measured("missing.seats"))
+                .as("what was moved was not missing")
+                .isOne();
+        cluster.startHolders();
+        assertThat(files(0)).hasSize(1);
+        assertThat(files(1)).isEmpty();
         assertReadFromTheFirstTwoSeats();
     }
 

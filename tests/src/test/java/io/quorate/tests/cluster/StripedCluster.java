@@ -20,6 +20,7 @@ import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.ChunkRequest;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ final class StripedCluster implements AutoCloseable {
         nodes = new InProcessCluster(directory, List.of(application), this::tuned);
         shard = nodes.found(members, "s1", application.get().name());
         for (String holder : HOLDERS) {
-            hosts.put(new NodeId(holder), new ChunkHost(nodes.define(holder).address(), ""));
+            hosts.put(new NodeId(holder), new ChunkHost(nodes.define(holder).address(), "", ChunkUse.NORMAL));
             nodes.start(holder);
         }
         commit(leader -> leader.raiseVersions(new LogVersions(VersionSupport.STRIPES, 1), PATIENCE));
@@ -116,6 +117,10 @@ final class StripedCluster implements AutoCloseable {
                 .until(() -> store().survey().silent().isEmpty());
     }
 
+    void use(String holder, ChunkUse use) {
+        hosts.compute(new NodeId(holder), (node, host) -> new ChunkHost(host.address(), host.zone(), use));
+    }
+
     /** What happens from now on whenever a keeper is about to ask that of a node. */
     void before(Operation operation, Runnable event) {
         before.put(operation, event);
@@ -148,6 +153,11 @@ final class StripedCluster implements AutoCloseable {
         @Override
         public Set<NodeId> all() {
             return chunks.all();
+        }
+
+        @Override
+        public Map<NodeId, ChunkUse> setAside() {
+            return chunks.setAside();
         }
 
         @Override
