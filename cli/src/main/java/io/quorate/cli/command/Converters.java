@@ -16,6 +16,7 @@ import io.quorate.wal.ship.Compression;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,7 @@ final class Converters {
         root.registerConverter(Compression.class, text -> parsed(ShipTarget::compression, text));
         root.registerConverter(Preset.class, text -> parsed(Preset::parse, text));
         root.registerConverter(Redundancy.class, text -> parsed(Redundancy::parse, text));
+        root.registerConverter(ChunkUse.class, text -> parsed(ChunkUse::parse, text));
     }
 
     private static <T> T parsed(Function<String, T> parser, String text) {

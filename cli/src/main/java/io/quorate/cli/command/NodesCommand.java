@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Spec;
             NodesCommand.ListNodes.class,
             NodesCommand.Add.class,
             NodesCommand.Zone.class,
+            NodesCommand.Chunks.class,
             NodesCommand.Remove.class
         })
 final class NodesCommand extends CommandGroup {
@@ -43,7 +45,7 @@ final class NodesCommand extends CommandGroup {
     @Command(
             name = "list",
             description = {
-                "Lists the nodes of the cluster, whether each answers, and the shards that it is a member of.",
+                "Lists the nodes of the cluster, whether each answers, the shards that it is a member of, and which chunks it gets.",
                 "",
                 "Exits with 0 also if some do not answer; see 'quorate status' for that."
             },
@@ -64,17 +66,23 @@ final class NodesCommand extends CommandGroup {
             StringBuilder text = new StringBuilder();
             for (JsonNode node : nodes.path("nodes")) {
                 text.append(String.format(
-                        "%-10s %-10s %-22s %-36s %s%n",
+                        "%-10s %-10s %-22s %-36s %s%s%n",
                         node.path("node").asText(),
                         node.path("zone").asText("-"),
                         node.path("address").asText(),
                         node.path("peer").asText(),
+                        chunks(node),
                         node.path("answers").asBoolean()
                                 ? shards(node)
                                 : "does not answer; " + shards(node) + ": "
                                         + node.path("problem").asText()));
             }
             output.print(nodes, text.toString().stripTrailing());
+        }
+
+        private static String chunks(JsonNode node) {
+            String use = node.path("chunks").asText();
+            return use.equals(ChunkUse.NORMAL.toString()) ? "" : "chunks: " + use + "; ";
         }
 
         private static String shards(JsonNode node) {
@@ -104,6 +112,7 @@ final class NodesCommand extends CommandGroup {
             if (known.has("zone")) {
                 node.set("zone", known.path("zone"));
             }
+            node.put("chunks", known.path("chunks").asText(ChunkUse.NORMAL.toString()));
             JsonNode status = statuses.get(address);
             String now = status == null ? "" : status.path("peer").asText();
             node.put("answers", now.equals(peer));
@@ -214,6 +223,45 @@ final class NodesCommand extends CommandGroup {
             }
             JsonNode placed = cluster.admin(output::progress, admin -> admin.placeNode(node, none ? "" : zone));
             output.print(placed, "node " + node + " is in " + (none ? "no zone" : "zone " + zone));
+        }
+    }
+
+    /** Sets aside. */
+    @Command(
+            name = "chunks",
+            description = {
+                "Says which chunks of striped files a node gets, in all shards.",
+                "",
+                "A spare gets none of new files, and rebuilds take it first, unless another node spreads a file better over zones. With none it"
+                        + " gets none at all, and the shards' leaders move what it has to others; 'quorate raid rebuild' does so at once."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate nodes chunks n7 spare", "  quorate nodes chunks n3 none"})
+    static final class Chunks implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output output;
+
+        @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
+        private NodeId node;
+
+        @Parameters(index = "1", paramLabel = "USE", description = "One of normal, spare, none.")
+        private ChunkUse use;
+
+        @Override
+        public void run() {
+            cluster.admin(output::progress, admin -> admin.useNode(node, use));
+            String gets =
+                    switch (use) {
+                        case NORMAL -> "gets chunks as any other";
+                        case SPARE -> "is a spare: it gets chunks from rebuilds only";
+                        case NONE -> "gets no chunks, and what it has will be moved to others";
+                    };
+            output.print(Map.of("node", node.value(), "chunks", use.toString()), "node " + node + " " + gets);
         }
     }
 

@@ -61,7 +61,7 @@ final class RaidFiles {
     @Command(
             name = "put",
             description = {
-                "Stripes a file over nodes: over their zones, and then those that hold the least of the shard's chunks.",
+                "Stripes a file over nodes: over their zones, and then those that hold the least of the shard's chunks; not over spares.",
                 "",
                 "Nobody sees it before all of it is durable. If nodes fail meanwhile, it is written all the same as long as one more may be lost."
             },

@@ -1,6 +1,7 @@
 package io.quorate.cli.command;
 
 import io.quorate.topology.NodeId;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import io.quorate.wal.stripe.store.Rebuild;
 import io.quorate.wal.stripe.store.StripedStore;
 import io.quorate.wal.stripe.store.Survey;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Option;
             "Writes chunks anew that nodes have lost: on the same node if it is there with an empty disk, else on others.",
             "",
             "A node that does not answer may come back with all it had, and is waited for, unless --without names it. One that answers is"
-                    + " emptied by --without. What was broken off goes on where it was.",
+                    + " emptied by --without, and filled again later; 'quorate nodes chunks NODE none' lasts. What was broken off goes on where it was.",
             "",
             "Exits with 7 if some chunks could not be written, or lie on a node that is waited for."
         },
@@ -37,14 +38,14 @@ final class RaidRebuild extends OnObjects implements Callable<Integer> {
             names = "--without",
             paramLabel = "NODE",
             split = ",",
-            description = "Nodes that are not to hold chunks any more. Default: none")
+            description = "Nodes whose chunks are to be written elsewhere. Default: none")
     private List<NodeId> without = List.of();
 
     @Option(
             names = "--spares",
             paramLabel = "NODE",
             split = ",",
-            description = "Nodes to take before others. Default: those that hold the least")
+            description = "Nodes to take before others. Default: spare nodes, then those that hold the least")
     private List<NodeId> spares = List.of();
 
     @Option(
@@ -82,7 +83,7 @@ final class RaidRebuild extends OnObjects implements Callable<Integer> {
                     .filter(object -> object.seats().stream()
                             .anyMatch(seat -> seat.held() && seat.place().node().equals(node)))
                     .count();
-            if (files > 0 && !without.contains(node)) {
+            if (files > 0 && !without.contains(node) && survey.use(node) != ChunkUse.NONE) {
                 left.add("node " + node + " holds chunks of " + Amount.of(files, "file", "files")
                         + " and does not answer (" + why + "); start it, or give it up with --without " + node);
             }

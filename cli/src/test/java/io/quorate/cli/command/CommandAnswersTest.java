@@ -79,6 +79,7 @@ class CommandAnswersTest {
                 "nodes list",
                 "nodes add " + nodes.address(2),
                 "nodes zone n2 rack-a",
+                "nodes chunks n2 normal",
                 "nodes remove n77 --yes",
                 "shards list",
                 "shards create brief",

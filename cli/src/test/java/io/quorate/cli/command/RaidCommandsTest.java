@@ -284,4 +284,22 @@ class RaidCommandsTest {
         done(rejoin + " --drop-files");
         fails(ExitCode.NOT_FOUND, "no striped file", "get old kept --save " + output);
     }
+
+    /** The last one, since leaders go by what it says for a while. */
+    @Test
+    @Order(10)
+    void aSpareGetsNothingButWhatAnotherNodeGivesUp() throws IOException {
+        done("nodes chunks n1 spare");
+        refused("3 answer; these are set aside ('quorate nodes chunks'): {n1=spare}", "raid put orders c " + input);
+        refused("{n1=spare}", "raid tier orders --redundancy raid5:3+1");
+        json(ExitCode.OK, "put orders c " + input + " --redundancy raid5:2+1");
+        done("nodes chunks n4 none");
+        assertThat(done("nodes list")).contains("chunks: spare; member of", "chunks: none; member of");
+        assertThat(cluster.json(ExitCode.OK, "nodes", "list").findValuesAsText("chunks"))
+                .containsExactly("spare", "normal", "normal", "none");
+        cluster.nodes().stop(4); // and is not waited for
+        json(ExitCode.OK, "rebuild orders");
+        assertThat(json(ExitCode.OK, "locate orders c").path("seats").findValuesAsText("node"))
+                .containsExactlyInAnyOrder("n1", "n2", "n3");
+    }
 }
