@@ -106,7 +106,7 @@ public final class ClusterAdmin implements AutoCloseable {
                 calls.eventually(calls.deadline(), "shard " + shard, () -> calls.descriptor(shard)));
     }
 
-    /** Nodes registered in the cluster: {@code peer}, {@code address}. */
+    /** Nodes registered in the cluster: {@code peer}, {@code address}; {@code zone} and {@code chunks} where they are set. */
     public JsonNode nodes() {
         return calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), calls.deadline());
     }
@@ -211,8 +211,7 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** A shard's replication slots, by its leader. */
     public JsonNode slots(ShardId shard) {
-        ObjectNode arguments = ClusterCalls.none().put("shard", shard.value());
-        return calls.onLeader(shard, "slots.list", arguments, calls.deadline());
+        return calls.onLeader(shard, "slots.list", ClusterCalls.none().put("shard", shard.value()), calls.deadline());
     }
 
     /**
