@@ -47,6 +47,15 @@ final class BenchRaidCommand implements Callable<Integer> {
     private int rounds;
 
     @Option(
+            names = "--warmup",
+            paramLabel = "TIME",
+            defaultValue = "60s",
+            converter = Converters.TimeOrNone.class,
+            description =
+                    "How long to write and read before the first round; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration warmup;
+
+    @Option(
             names = "--max-rate",
             paramLabel = "SIZE",
             defaultValue = "20MiB",
@@ -70,10 +79,7 @@ final class BenchRaidCommand implements Callable<Integer> {
     public Integer call() {
         RaidBenchmark benchmark = new RaidBenchmark(
                 stripes.form(),
-                (long) fileMib << 20,
-                rounds,
-                bytesPerSecond,
-                duration,
+                new RaidBenchmark.Extent((long) fileMib << 20, rounds, warmup, bytesPerSecond, duration),
                 nodes.arguments(),
                 output::progress);
         RaidReport report = BenchNodes.measure(() -> benchmark.run(nodes.directory("raid"), nodes.keep()));

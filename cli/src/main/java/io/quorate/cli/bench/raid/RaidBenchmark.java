@@ -13,15 +13,18 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import io.quorate.wal.stripe.store.NewObject;
 import io.quorate.wal.stripe.store.Rebuild;
 import io.quorate.wal.stripe.store.StripedStore;
+import io.quorate.wal.stripe.store.Survey;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,39 +45,36 @@ public final class RaidBenchmark {
     private static final int VALUE_BYTES = 256;
     private static final int PIECE_BYTES = 1 << 20;
 
+    /**
+     * How much is measured.
+     *
+     * @param rounds of writing the file, and of reading it
+     * @param warmup how long it is written and read before that; once at least
+     * @param rebuildBytesPerSecond limit of the rebuild during which the shard is appended to
+     * @param load how long it is appended to before and after it
+     */
+    public record Extent(long fileBytes, int rounds, Duration warmup, long rebuildBytesPerSecond, Duration load) {}
+
     private final StripeForm form;
-    private final long fileBytes;
-    private final int rounds;
-    private final long rebuildBytesPerSecond;
-    private final Duration load;
+    private final Extent extent;
     private final List<String> jvmArgs;
     private final Consumer<String> progress;
+    /** Nodes up to this number take part from the start; the last of them hold all chunks, and spares come behind them. */
+    private final int lastHolder;
 
-    /**
-     * @param rebuildBytesPerSecond limit of the rebuild during which the shard is appended to
-     * @param load how long it is appended to before, during and after it
-     */
-    public RaidBenchmark(
-            StripeForm form,
-            long fileBytes,
-            int rounds,
-            long rebuildBytesPerSecond,
-            Duration load,
-            List<String> jvmArgs,
-            Consumer<String> progress) {
+    public RaidBenchmark(StripeForm form, Extent extent, List<String> jvmArgs, Consumer<String> progress) {
         this.form = form;
-        this.fileBytes = fileBytes;
-        this.rounds = rounds;
-        this.rebuildBytesPerSecond = rebuildBytesPerSecond;
-        this.load = load;
+        this.extent = extent;
         this.jvmArgs = List.copyOf(jvmArgs);
         this.progress = progress;
+        this.lastHolder = Math.max(
+                VOTERS + form.redundancy().failuresSurvived(), form.redundancy().width());
     }
 
     /** Bytes that do not compress, the same each time. */
     private final class Content extends InputStream {
         private final byte[] piece = new byte[PIECE_BYTES];
-        private long left = fileBytes;
+        private long left = extent.fileBytes;
 
         Content() {
             new SplittableRandom(1).nextBytes(piece);
@@ -112,9 +112,7 @@ public final class RaidBenchmark {
      * @param keep whether the files stay
      */
     public RaidReport run(Path directory, boolean keep) throws IOException, InterruptedException {
-        int width = form.redundancy().width();
-        int spares = form.redundancy().failuresSurvived();
-        int all = Math.max(VOTERS + spares, width) + spares;
+        int all = lastHolder + form.redundancy().failuresSurvived();
         try (NodeProcesses nodes = new NodeProcesses(ProcessCluster.open(directory, keep), all, jvmArgs, "");
                 ClusterAdmin admin =
                         new ClusterAdmin(nodes.addresses(VOTERS), Optional.empty(), PATIENCE, line -> {})) {
@@ -124,6 +122,8 @@ public final class RaidBenchmark {
             for (int node = VOTERS + 1; node <= all; node++) {
                 admin.addNode(nodes.address(node));
             }
+            ids(1, lastHolder - form.redundancy().width()).forEach(node -> admin.useNode(node, ChunkUse.NONE));
+            ids(lastHolder + 1, all).forEach(node -> admin.useNode(node, ChunkUse.SPARE));
             admin.createShard(SHARD, LogApplication.NAME, ids(1, VOTERS), VOTERS);
             try (ClusterObjects objects = admin.objects(SHARD);
                     QuorateClient client = QuorateClient.create(
@@ -146,44 +146,20 @@ public final class RaidBenchmark {
 
     private RaidReport measure(NodeProcesses nodes, Path directory, StripedStore store, LogAppends appends)
             throws IOException, InterruptedException {
-        int width = form.redundancy().width();
-        int survived = form.redundancy().failuresSurvived();
-        long storedBytes = width * form.seatBytes(fileBytes);
+        long storedBytes = form.redundancy().width() * form.seatBytes(extent.fileBytes);
+        warmUp(store);
         List<Double> disk = new ArrayList<>();
         List<Double> write = new ArrayList<>();
-        List<Double> read = new ArrayList<>();
-        write(store, "practice");
-        read(store, "practice");
-        for (int round = 1; round <= rounds; round++) {
+        for (int round = 1; round <= extent.rounds; round++) {
             String name = "round-" + round;
             disk.add(storedBytes / 1e6 / PlainFile.secondsToWrite(directory, storedBytes));
-            write.add(rate(fileBytes, () -> write(store, name)));
-            read.add(rate(fileBytes, () -> read(store, name)));
-            progress.accept(String.format(
-                    "round %d/%d: %.0f MB/s written, %.0f read",
-                    round, rounds, write.get(round - 1), read.get(round - 1)));
+            write.add(rate(extent.fileBytes, () -> write(store, name)));
+            progress.accept(
+                    String.format("round %d/%d: %.0f MB/s written", round, extent.rounds, write.get(round - 1)));
         }
-        List<NodeId> lost = ids(width - survived + 1, width);
-        for (int node = width - survived + 1; node <= width; node++) {
-            nodes.kill(node);
-        }
-        List<Double> degraded = new ArrayList<>();
-        for (int round = 1; round <= rounds; round++) {
-            String name = "round-" + round;
-            degraded.add(rate(fileBytes, () -> read(store, name)));
-        }
-        progress.accept("rebuilding what " + lost + " had");
-        long began = System.nanoTime();
-        long rebuilt = store.rebuild(new Rebuild.Plan(Set.copyOf(lost), Set.of(), 0), ignored -> {})
-                .bytes();
-        double rebuild = rebuilt / 1e6 / ((System.nanoTime() - began) / 1e9);
-        for (int node = width - survived + 1; node <= width; node++) {
-            nodes.restart(node);
-            nodes.awaitListening(node);
-        }
-        store.collect();
+        Loss loss = lose(nodes, store);
         progress.accept("rebuilding again, with a limit");
-        double limited = rebuild(store, VOTERS + 1, false);
+        double limited = emptyOne(store, false);
         store.collect();
         progress.accept("appending, for practice and then alone");
         appendFor(appends);
@@ -193,37 +169,92 @@ public final class RaidBenchmark {
         Beside beside = appendBeside(store, appends);
         double after = appendFor(appends);
         return new RaidReport(
-                fileBytes,
+                extent.fileBytes,
                 form.redundancy().toString(),
                 disk,
-                write.stream().map(rate -> rate * storedBytes / fileBytes).toList(),
+                write.stream()
+                        .map(rate -> rate * storedBytes / extent.fileBytes)
+                        .toList(),
                 write,
-                read,
-                degraded,
-                rebuild,
-                rebuildBytesPerSecond / 1e6,
+                loss.healthy,
+                loss.degraded,
+                loss.rebuilt,
+                extent.rebuildBytesPerSecond / 1e6,
                 limited,
                 beside.rebuilt,
                 List.of(before, after),
                 beside.appends);
     }
 
+    private void warmUp(StripedStore store) throws IOException, InterruptedException {
+        long begin = System.nanoTime();
+        do {
+            double written = rate(extent.fileBytes, () -> write(store, "practice"));
+            double read = rate(extent.fileBytes, () -> read(store, "practice"));
+            progress.accept(String.format("warm-up: %.0f MB/s written, %.0f read", written, read));
+            store.delete(store.find("practice").orElseThrow());
+            store.collect();
+        } while (System.nanoTime() - begin < extent.warmup.toNanos());
+    }
+
+    private record Loss(List<Double> healthy, List<Double> degraded, double rebuilt) {}
+
+    /** Reads all, kills as many holders as may be lost, reads all again, rebuilds, and starts them again. */
+    private Loss lose(NodeProcesses nodes, StripedStore store) throws IOException, InterruptedException {
+        int first = lastHolder - form.redundancy().failuresSurvived() + 1;
+        List<NodeId> lost = ids(first, lastHolder);
+        if (!store.survey().objects().published().stream()
+                .allMatch(file -> file.nodes().containsAll(lost))) {
+            throw new IllegalStateException(lost + " do not hold chunks of every file");
+        }
+        List<Double> healthy = readAll(store);
+        for (int node = first; node <= lastHolder; node++) {
+            nodes.kill(node);
+        }
+        List<Double> degraded = readAll(store);
+        progress.accept("rebuilding what " + lost + " had");
+        double rebuilt = rebuild(store, new Rebuild.Plan(Set.copyOf(lost), Set.of(), 0));
+        for (int node = first; node <= lastHolder; node++) {
+            nodes.restart(node);
+            nodes.awaitListening(node);
+        }
+        store.collect();
+        return new Loss(healthy, degraded, rebuilt);
+    }
+
+    private List<Double> readAll(StripedStore store) throws IOException, InterruptedException {
+        List<Double> rates = new ArrayList<>();
+        for (int round = 1; round <= extent.rounds; round++) {
+            String name = "round-" + round;
+            rates.add(rate(extent.fileBytes, () -> read(store, name)));
+        }
+        return rates;
+    }
+
     private record Beside(double rebuilt, double appends) {}
 
-    /** Empties a node that holds chunks and no replica of the shard; answers with megabytes a second. */
-    private double rebuild(StripedStore store, int node, boolean gentle) throws IOException {
-        Set<NodeId> gone = Set.of(new NodeId(NodeProcesses.name(node)));
+    /** In megabytes a second. */
+    private static double rebuild(StripedStore store, Rebuild.Plan plan) throws IOException {
         long began = System.nanoTime();
-        long bytes = store.rebuild(new Rebuild.Plan(gone, Set.of(), rebuildBytesPerSecond, gentle), ignored -> {})
-                .bytes();
-        return bytes / 1e6 / ((System.nanoTime() - began) / 1e9);
+        return store.rebuild(plan, ignored -> {}).bytes() / 1e6 / ((System.nanoTime() - began) / 1e9);
+    }
+
+    /** Of the nodes without a replica of the shard, the one that holds the most. */
+    private double emptyOne(StripedStore store, boolean gentle) throws IOException {
+        Survey survey = store.survey();
+        Set<NodeId> gone = survey.held().keySet().stream()
+                .filter(node -> !ids(1, VOTERS).contains(node))
+                .max(Comparator.comparingLong(survey::bytesOn))
+                .map(Set::of)
+                .orElse(Set.of());
+        return rebuild(store, new Rebuild.Plan(gone, Set.of(), extent.rebuildBytesPerSecond, gentle));
     }
 
     /** Appends until a node is empty. */
     private Beside appendBeside(StripedStore store, LogAppends appends) throws InterruptedException {
         CompletableFuture<Double> rebuilt = CompletableFuture.supplyAsync(() -> {
             try {
-                return rebuild(store, VOTERS + 2, true);
+                return emptyOne(store, true);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -235,7 +266,7 @@ public final class RaidBenchmark {
 
     private double appendFor(LogAppends appends) throws InterruptedException {
         long begin = System.nanoTime();
-        long sent = appends.run(count -> System.nanoTime() - begin < load.toNanos());
+        long sent = appends.run(count -> System.nanoTime() - begin < extent.load.toNanos());
         return sent / ((System.nanoTime() - begin) / 1e9);
     }
 

@@ -25,7 +25,7 @@ import java.util.function.Function;
  */
 final class ChunkTargets {
     /** Chunks on their way to a place, at most: what is held in memory. */
-    private static final int MOST_UNDER_WAY = 8;
+    static final int MOST_UNDER_WAY = 8;
 
     private final ChunkNodes nodes;
     /** By seat: those that have not failed. */

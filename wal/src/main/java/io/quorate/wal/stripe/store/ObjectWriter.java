@@ -12,11 +12,13 @@ import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -111,12 +113,20 @@ final class ObjectWriter {
         Pace pace = new Pace(wanted.bytesPerSecond());
         long length = 0;
         long number = 0;
-        for (Optional<Stripe> next = maker.take(checked); next.isPresent(); next = maker.take(checked)) {
+        Queue<Stripe> underWay = new ArrayDeque<>();
+        Optional<Stripe> next = maker.take(checked, Optional.empty());
+        while (next.isPresent()) {
             checkEnough(targets.left(), targets);
             targets.write(next.get(), number, draft.form().seats(draft.version(), number));
             length += next.get().bytes();
             pace.spend(next.get().bytes());
             number++;
+            underWay.add(next.get());
+            // older ones are answered by all that have not failed; what is still sent to others fails its checksum
+            // there
+            next = maker.take(
+                    checked,
+                    underWay.size() > ChunkTargets.MOST_UNDER_WAY ? Optional.of(underWay.remove()) : Optional.empty());
         }
         Set<Integer> held = targets.finish(number);
         checkEnough(held.size(), targets);

@@ -37,24 +37,27 @@ final class Stripe {
                     : Optional.of(StripeCodec.of(redundancy.data(), redundancy.parity()));
         }
 
-        /** The next one of an object, complete; empty at its end. */
-        Optional<Stripe> take(InputStream object) throws IOException {
-            byte[][] data = new byte[form.redundancy().data()][];
+        /**
+         * The next one of an object, complete; empty at its end.
+         *
+         * @param spent a full one that is needed no more, whose memory it takes
+         */
+        Optional<Stripe> take(InputStream object, Optional<Stripe> spent) throws IOException {
+            Stripe full = spent.orElseGet(() -> of(form.stripeBytes()));
+            int data = form.redundancy().data();
             int bytes = 0;
-            for (int i = 0; i < data.length; i++) {
-                data[i] = new byte[ChunkFrame.HEADER_BYTES + form.chunkBytes()];
-                bytes += object.readNBytes(data[i], ChunkFrame.HEADER_BYTES, form.chunkBytes());
+            for (int i = 0; i < data; i++) {
+                bytes += object.readNBytes(full.roomOf(i), ChunkFrame.HEADER_BYTES, form.chunkBytes());
                 if (bytes == 0) {
                     return Optional.empty();
                 }
             }
-            Stripe stripe = of(bytes);
-            if (stripe.chunkLength == form.chunkBytes()) {
-                System.arraycopy(data, 0, stripe.chunks, 0, data.length);
-            } else { // the last one: its chunks are shorter
-                stripe.fill(data, form.chunkBytes());
+            Stripe stripe = full;
+            if (bytes < full.bytes) { // the last one: its chunks may be shorter
+                stripe = of(bytes);
+                stripe.fill(full.chunks, form.chunkBytes());
             }
-            stripe.complete();
+            stripe.encode();
             return Optional.of(stripe);
         }
 
@@ -76,8 +79,23 @@ final class Stripe {
         return new byte[ChunkFrame.HEADER_BYTES + chunkLength];
     }
 
+    private byte[] roomOf(int content) {
+        if (chunks[content] == null) {
+            chunks[content] = room();
+        }
+        return chunks[content];
+    }
+
+    /** Makes the parity of the data, in place of any that is there. */
+    private void encode() {
+        for (int i = redundancy.data(); i < chunks.length; i++) {
+            roomOf(i);
+        }
+        codec.ifPresent(parity -> parity.encode(chunks, ChunkFrame.HEADER_BYTES + chunkLength));
+    }
+
     private void fill(byte[][] data, int fullLength) {
-        for (int i = 0; i < data.length; i++) {
+        for (int i = 0; i < redundancy.data(); i++) {
             chunks[i] = room();
         }
         for (int at = 0; at < bytes; ) {
