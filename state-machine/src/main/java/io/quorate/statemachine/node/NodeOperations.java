@@ -88,6 +88,10 @@ final class NodeOperations implements AdminHandler {
                 arguments -> StandbyOperations.promote(shard(arguments), arguments, timeout(arguments)));
         changes.put(
                 "shard.demote", arguments -> StandbyOperations.demote(shard(arguments), arguments, timeout(arguments)));
+        SnapshotOperations snapshots = new SnapshotOperations();
+        reads.put("snapshot.begin", arguments -> snapshots.begin(shard(arguments), timeout(arguments)));
+        reads.put("snapshot.read", snapshots::read);
+        reads.put("snapshot.end", snapshots::end);
         reads.put("log.tail", arguments -> TailOperations.tail(shard(arguments), arguments));
         reads.put("entry.look", arguments -> EntryOperations.look(shards(), arguments));
         reads.put("skips.list", arguments -> skips().list(arguments));

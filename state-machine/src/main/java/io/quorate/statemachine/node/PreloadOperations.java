@@ -36,12 +36,12 @@ final class PreloadOperations {
     }
 
     /**
-     * On a member, with {@code {place, attempt, manifest, lsn, millis}}: what is shipped to this shard is applied from now on, and the member tries to
-     * read the archive by itself, in place of an earlier attempt.
+     * On a member, with {@code {place?, attempt, manifest, lsn, millis}}: what is shipped to this shard is applied from now on, and the member tries to
+     * read the archive by itself, if that has a place, instead of an earlier attempt.
      */
     JsonNode begin(RatisShardHost host, JsonNode arguments) {
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
-        String place = DescriptorJson.text(arguments, "place");
+        Optional<String> place = Optional.ofNullable(arguments.path("place").textValue());
         Order order = DescriptorJson.parse(() -> new Order(
                 DescriptorJson.text(arguments, "attempt"),
                 descriptor.shard(),
@@ -56,8 +56,9 @@ final class PreloadOperations {
         }
         readings.compute(descriptor.groupId(), (group, before) -> {
             Optional.ofNullable(before).ifPresent(ArchiveReading::cancel);
-            return new ArchiveReading(order, () -> archives.apply(place), request -> host.preloads()
-                    .take(group, request));
+            return place.map(where -> new ArchiveReading(order, () -> archives.apply(where), request -> host.preloads()
+                            .take(group, request)))
+                    .orElse(null);
         });
         return DescriptorJson.object();
     }

@@ -20,6 +20,7 @@ import java.io.InterruptedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -46,7 +47,7 @@ public final class ShardRestore {
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
     private final Archive archive;
-    private final String place;
+    private final Optional<String> place;
     private final Until until;
     private final Progress progress;
 
@@ -63,6 +64,11 @@ public final class ShardRestore {
      * @param progress hears of the member that is furthest behind, from one thread at a time
      */
     public ShardRestore(ClusterAdmin admin, Archive archive, String place, Until until, Progress progress) {
+        this(admin, archive, Optional.of(place), until, progress);
+    }
+
+    /** The same where the archive may have no place, as a snapshot has none: all members are sent it then. */
+    public ShardRestore(ClusterAdmin admin, Archive archive, Optional<String> place, Until until, Progress progress) {
         this.admin = admin;
         this.calls = admin.calls();
         this.archive = archive;
@@ -142,11 +148,11 @@ public final class ShardRestore {
     private String load(ShardDescriptor shard, Peer member, Progress heard) throws IOException {
         ObjectNode arguments = DescriptorJson.write(shard)
                 .put("peer", member.id().toString())
-                .put("place", place)
                 .put("attempt", UUID.randomUUID().toString())
                 .put("manifest", archive.manifest().identity())
                 .put("lsn", until.lsn().value())
                 .put("millis", until.millis());
+        place.ifPresent(where -> arguments.put("place", where));
         try {
             ask(member, "preload.begin", arguments);
             if (!readsItself(member, arguments, heard)) {
