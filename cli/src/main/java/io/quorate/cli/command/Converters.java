@@ -48,6 +48,7 @@ final class Converters {
     static void register(CommandLine root) {
         root.registerConverter(ShardId.class, text -> parsed(ShardId::new, text));
         root.registerConverter(NodeId.class, text -> parsed(NodeId::new, text));
+        root.registerConverter(ShardFile.class, text -> parsed(ShardFile::parse, text));
         root.registerConverter(Compression.class, text -> parsed(ShipTarget::compression, text));
         root.registerConverter(Preset.class, text -> parsed(Preset::parse, text));
         root.registerConverter(Redundancy.class, text -> parsed(Redundancy::parse, text));
@@ -220,6 +221,18 @@ final class Converters {
                         return name;
                     },
                     text);
+        }
+    }
+
+    /** A striped file with its shard. */
+    record ShardFile(ShardId shard, String name) {
+        static ShardFile parse(String text) {
+            String[] words = text.split(":", 2);
+            if (words.length < 2) {
+                throw new IllegalArgumentException("'" + text + "' is not SHARD:NAME, as orders:state/monday is");
+            }
+            StripedObject.checkName(words[1]);
+            return new ShardFile(new ShardId(words[0]), words[1]);
         }
     }
 

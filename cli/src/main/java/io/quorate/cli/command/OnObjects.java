@@ -2,6 +2,7 @@ package io.quorate.cli.command;
 
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.Progress;
 import io.quorate.wal.stripe.store.StripedStore;
@@ -19,8 +20,12 @@ abstract class OnObjects extends OnOneShard {
     }
 
     final <T> T objects(Work<T> work) {
+        return objects(shard(), work);
+    }
+
+    final <T> T objects(ShardId of, Work<T> work) {
         return cluster().admin(output()::progress, admin -> {
-            try (ClusterObjects objects = admin.objects(shard())) {
+            try (ClusterObjects objects = admin.objects(of)) {
                 return work.with(objects.store());
             } catch (IOException e) {
                 if (e.getCause() instanceof AdminException failure) {

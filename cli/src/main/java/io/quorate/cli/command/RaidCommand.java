@@ -29,6 +29,7 @@ import picocli.CommandLine.Command;
             RaidFiles.Get.class,
             RaidFiles.Delete.class,
             RaidFiles.Convert.class,
+            RaidSnapshot.class,
             RaidStatus.class,
             RaidLocate.class,
             RaidRebuild.class,

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,14 +37,21 @@ final class RaidFiles {
         }
 
         final void print(StripedObject object, String done) {
+            print(object, done, Map.of());
+        }
+
+        /** @param more fields for programs */
+        final void print(StripedObject object, String done, Map<String, Object> more) {
+            Map<String, Object> fields = new TreeMap<>(more);
+            fields.putAll(Map.of(
+                    "name", object.name(),
+                    "version", object.version().value(),
+                    "redundancy", object.form().redundancy().toString(),
+                    "bytes", object.length(),
+                    "held", object.held().size(),
+                    "seats", object.seats().size()));
             output().print(
-                            Map.of(
-                                    "name", object.name(),
-                                    "version", object.version().value(),
-                                    "redundancy", object.form().redundancy().toString(),
-                                    "bytes", object.length(),
-                                    "held", object.held().size(),
-                                    "seats", object.seats().size()),
+                            fields,
                             object.name() + " " + done + ": " + Amount.size(object.length()) + " as "
                                     + object.form().redundancy() + lacking(object));
         }

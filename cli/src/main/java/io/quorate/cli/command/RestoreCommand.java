@@ -9,21 +9,26 @@ import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveManifest;
+import io.quorate.wal.archive.SnapshotFile;
+import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Makes a shard of an archive. */
+/** Makes a shard of an archive, or of a striped snapshot. */
 @Command(
         name = "restore",
         description = {
-            "Makes a new shard of an archive, as the archived one was at its end, at an entry, or at a time.",
+            "Makes a new shard of an archive, as the archived one was at its end, at an entry, or at a time; or of a"
+                    + " snapshot that 'quorate raid snapshot' has written.",
             "",
             "The shard takes the place of none: give it another name, or remove the old one first. It begins a life of its own, so that neither"
                     + " the old shard nor its standbys can be taken for it.",
@@ -35,18 +40,24 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {
             "  quorate restore orders --archive /mnt/archive/orders",
-            "  quorate restore orders-before --archive /mnt/archive/orders --to-time 2026-12-18T09:59:00Z"
+            "  quorate restore orders-before --archive /mnt/archive/orders --to-time 2026-12-18T09:59:00Z",
+            "  quorate restore orders-monday --snapshot orders:state/monday"
         })
-final class RestoreCommand extends OnOneShard implements Runnable {
+final class RestoreCommand extends OnObjects implements Runnable {
     @Mixin
     private ArchiveOptions archive;
 
     @Option(
             names = "--archive",
             paramLabel = "PLACE",
-            required = true,
-            description = "Where the archive is: a directory, or s3://bucket/prefix.")
+            description = "Where the archive is: a directory, or s3://bucket/prefix. Default: none, with --snapshot.")
     private String place;
+
+    @Option(
+            names = "--snapshot",
+            paramLabel = "SHARD:NAME",
+            description = "The striped file that is the snapshot. Default: none, with --archive.")
+    private Converters.ShardFile snapshot;
 
     @Option(
             names = "--to-lsn",
@@ -84,21 +95,16 @@ final class RestoreCommand extends OnOneShard implements Runnable {
     @Override
     public void run() {
         cluster().tls(); // wrong options are named before anything is read
-        Archive from = archive.open(place);
-        ArchiveRestore.Until until = reachable(from.manifest());
-        boolean exists = cluster().admin(output()::progress, this::exists);
-        if (exists && !resume) {
-            throw new CommandFailure(
-                    ExitCode.REFUSED,
-                    "shard " + shard()
-                            + " exists: choose another name, or remove it; --resume goes on with one that an earlier restore left"
-                            + " incomplete");
+        if ((place == null) == (snapshot == null)) {
+            throw new CommandFailure(ExitCode.USAGE, "say what to restore: either --archive or --snapshot");
         }
-        Restored done = cluster()
-                .admin(
-                        output()::progress,
-                        admin -> restore(new ShardRestore(
-                                admin, from, ArchiveOptions.forNodes(place), until, progress(from, until))));
+        if (snapshot != null && (lsn != null || time != null)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "a snapshot is of one entry: --to-lsn and --to-time go with --archive");
+        }
+        Restored done = snapshot == null
+                ? restore(archive.open(place), Optional.of(ArchiveOptions.forNodes(place)))
+                : objects(snapshot.shard(), this::restoreSnapshot);
         output().print(
                         Map.of(
                                 "shard",
@@ -108,6 +114,33 @@ final class RestoreCommand extends OnOneShard implements Runnable {
                                 "lsn",
                                 done.first().value()),
                         "shard " + shard() + " is restored up to entry " + done.last() + ", and takes writes");
+    }
+
+    private Restored restoreSnapshot(StripedStore store) throws IOException {
+        try (BlockFile file = store.open(find(store, snapshot.name()))) {
+            Archive from = SnapshotFile.find(file)
+                    .orElseThrow(() -> new CommandFailure(
+                            ExitCode.REFUSED,
+                            "file " + snapshot.name()
+                                    + " is no snapshot, or one of a newer build; 'quorate raid snapshot' writes one"));
+            return restore(from, Optional.empty());
+        }
+    }
+
+    private Restored restore(Archive from, Optional<String> forNodes) {
+        ArchiveRestore.Until until = reachable(from.manifest());
+        boolean exists = cluster().admin(output()::progress, this::exists);
+        if (exists && !resume) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "shard " + shard()
+                            + " exists: choose another name, or remove it; --resume goes on with one that an earlier restore left"
+                            + " incomplete");
+        }
+        return cluster()
+                .admin(
+                        output()::progress,
+                        admin -> restore(new ShardRestore(admin, from, forNodes, until, progress(from, until))));
     }
 
     private ArchiveRestore.Until reachable(ArchiveManifest manifest) {

@@ -88,6 +88,8 @@ class OptionValuesTest {
             Map.entry("--max-rate", List.of("-1B", "fast", "5", "")),
             Map.entry("--copies", List.of("-1B", "much", "5", "")),
             Map.entry("--spares", NAMES),
+            Map.entry("--of", NAMES),
+            Map.entry("--snapshot", List.of("orders", "orders:", ":monday", "Upper:monday", "orders:../up", "")),
             Map.entry("--to-lsn", List.of("0", "x")),
             Map.entry("--to-time", List.of("yesterday", "2026-12-18", "")),
             Map.entry("--since", List.of("yesterday", "2026-12-18", "")),

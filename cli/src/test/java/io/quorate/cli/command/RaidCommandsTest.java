@@ -1,21 +1,29 @@
 package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
+import io.quorate.statemachine.node.ShardSnapshot;
+import io.quorate.statemachine.store.StateDigest;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.stripe.StripeForm;
+import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.TierPolicy;
+import io.quorate.wal.stripe.store.NewObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -285,9 +293,53 @@ class RaidCommandsTest {
         fails(ExitCode.NOT_FOUND, "no striped file", "get old kept --save " + output);
     }
 
-    /** The last one, since leaders go by what it says for a while. */
+    /** More than the leader gives out at a time. */
+    private static void fillOrders() {
+        byte[] value = new byte[200_000];
+        for (int key = 0; key < 8; key++) {
+            new Random(key).nextBytes(value);
+            done("kv put orders k" + key + " " + HexFormat.of().formatHex(value));
+        }
+    }
+
+    private static HostedShard leader(String shard) {
+        return await().atMost(TwoClusters.PATIENCE)
+                .until(
+                        () -> cluster.nodes().replicas(shard).stream()
+                                .filter(replica -> replica.status().leads())
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private static void awaitNoSnapshotUnderWay() {
+        await().until(() -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("snapshot-orders")));
+    }
+
     @Test
     @Order(10)
+    void aSnapshotThatBreaksOffLeavesNothing() throws IOException {
+        fillOrders();
+        refused("needs 6 nodes", "raid snapshot orders s");
+        awaitNoSnapshotUnderWay();
+        refused("is a standby", "raid snapshot orders s --of events");
+        fails(ExitCode.NOT_FOUND, "no shard 'none'", "snapshot orders s --of none");
+        try (ClusterAdmin admin = ClusterAdmin.of(cluster.nodes().address(1));
+                ClusterObjects objects = admin.objects(new ShardId("copy"));
+                ShardSnapshot state = new ShardSnapshot(admin, new ShardId("orders"))) {
+            boolean first = leader("orders").status().self().node().value().equals("n1");
+            done("leader transfer orders " + (first ? "n2" : "n1"));
+            awaitNoSnapshotUnderWay();
+            NewObject wanted = new NewObject("h", new StripeForm(Redundancy.parse("raid1:2"), 4096), Optional.empty());
+            assertThatThrownBy(() -> objects.store().write(wanted, state)).hasMessageContaining("broke off");
+            assertThat(objects.store().survey().objects()).isEqualTo(Listing.EMPTY);
+        }
+    }
+
+    /** Late, since leaders go by what it says for a while. */
+    @Test
+    @Order(11)
     void aSpareGetsNothingButWhatAnotherNodeGivesUp() throws IOException {
         done("nodes chunks n1 spare");
         refused("3 answer; these are set aside ('quorate nodes chunks'): {n1=spare}", "raid put orders c " + input);
@@ -301,5 +353,33 @@ class RaidCommandsTest {
         json(ExitCode.OK, "rebuild orders");
         assertThat(json(ExitCode.OK, "locate orders c").path("seats").findValuesAsText("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n3");
+        cluster.nodes().start(4);
+        done("nodes chunks n4 normal");
+        done("nodes chunks n1 normal");
+    }
+
+    @Test
+    @Order(12)
+    void aSnapshotOutlivesItsShardAndTwoNodes() throws IOException {
+        StateDigest before = leader("orders").digest().join();
+        assertThat(before.keys()).isGreaterThanOrEqualTo(8);
+        JsonNode taken = json(ExitCode.OK, "snapshot copy s --of orders --redundancy raid6:2+2 --chunk 64KiB");
+        assertThat(taken.path("lsn").asLong()).isEqualTo(before.position().lsn().value());
+        assertThat(done("raid status copy")).contains("raid6:2+2");
+        done("shards remove orders --yes");
+
+        json(ExitCode.OK, "put copy other " + input + " --redundancy raid1:2");
+        refused("other is no snapshot", "restore back --snapshot copy:other");
+        cluster.assertFails(ExitCode.NOT_FOUND, "no striped file 't'", "restore", "back", "--snapshot", "copy:t");
+        cluster.assertFails(ExitCode.USAGE, "either --archive or --snapshot", "restore", "back");
+        cluster.assertFails(ExitCode.USAGE, "of one entry", "restore back --snapshot copy:s --to-lsn 1".split(" "));
+
+        cluster.nodes().stop(4);
+        cluster.nodes().stop(3);
+        assertThat(done("restore back --snapshot copy:s --nodes n1,n2")).contains("up to entry " + taken.path("lsn"));
+        assertThat(cluster.nodes().replicas("back"))
+                .extracting(replica -> replica.digest().join().sha256())
+                .containsExactly(before.sha256(), before.sha256());
+        done("kv put back k0 new");
     }
 }
