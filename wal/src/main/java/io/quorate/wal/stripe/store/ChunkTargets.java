@@ -126,13 +126,21 @@ final class ChunkTargets {
         return bytes;
     }
 
+    /** Waits until no chunk is on its way. */
+    void awaitWritten() {
+        Map.copyOf(targets).forEach((seat, target) -> {
+            target.underWay.forEach(answer -> await(seat, answer));
+            target.underWay.clear();
+        });
+    }
+
     /**
      * Makes what was written durable.
      *
      * @return seats whose chunks are, all of them
      */
     Set<Integer> finish(long stripes) {
-        Map.copyOf(targets).forEach((seat, target) -> target.underWay.forEach(answer -> await(seat, answer)));
+        awaitWritten();
         return askAll(target -> ChunkRequest.of(Operation.FINISH, target.file, stripes))
                 .keySet();
     }

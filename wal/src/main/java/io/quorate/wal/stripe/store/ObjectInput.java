@@ -78,6 +78,6 @@ final class ObjectInput extends InputStream {
 
     private void follow(StripedObject object) {
         source = new StripeSource(log.group(), nodes, object);
-        ahead = new StripesAhead(source, taken / object.form().stripeBytes());
+        ahead = new StripesAhead(source, taken / object.form().stripeBytes(), StripesAhead.MOST);
     }
 }

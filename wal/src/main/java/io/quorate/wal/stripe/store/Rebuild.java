@@ -34,7 +34,7 @@ import java.util.function.Consumer;
  */
 public final class Rebuild {
     private static final int MOST_ATTEMPTS = 10;
-    private static final int GENTLE_RESTS = 3;
+    private static final int GENTLE_RESTS = 4;
 
     private final ObjectLog log;
     private final ChunkNodes nodes;
@@ -57,7 +57,7 @@ public final class Rebuild {
      *     for. Those of {@link ChunkUse#NONE} need not be named
      * @param spares nodes that are taken before others, whatever their zones
      * @param bytesPerSecond of chunks to write at most; 0 for no limit
-     * @param gentle whether to work for a quarter of the time only, so that others have the disks, the network and the processors
+     * @param gentle whether to work for a fifth of the time only, a stripe at a time, so that others have the disks, the network and the processors
      */
     public record Plan(Set<NodeId> gone, Set<NodeId> spares, long bytesPerSecond, boolean gentle) {
         /** One that takes the time that it needs. */
@@ -261,7 +261,7 @@ public final class Rebuild {
         lost.forEach(source::avoid);
         ChunkTargets targets = bookmark.take(places)
                 .orElseGet(() -> new ChunkTargets(log.group(), nodes, object, places, object.stripes()));
-        StripesAhead ahead = new StripesAhead(source, targets.firstMissing());
+        StripesAhead ahead = new StripesAhead(source, targets.firstMissing(), plan.gentle ? 1 : StripesAhead.MOST);
         for (long stripe = targets.firstMissing(); stripe < object.stripes() && targets.left() > 0; stripe++) {
             if (stop.getAsBoolean()) {
                 bookmark.put(places, targets);
@@ -270,6 +270,9 @@ public final class Rebuild {
             Stripe whole = ahead.take();
             whole.complete();
             long written = targets.write(whole, stripe, object.form().seats(object.version(), stripe));
+            if (plan.gentle) { // or nodes would work while this one rests
+                targets.awaitWritten();
+            }
             doneBytes += written;
             progress.accept(new Progress(object.name(), doneBytes, totalBytes));
             pace.spend(written);

@@ -40,7 +40,7 @@ class StripedStoreTest {
     @ValueSource(strings = {"raid0:3", "raid1:3", "raid10:2x2", "raid5:3+1", "raid6:4+2", "rs:3+3"})
     void anObjectIsReadWithAnyNodesMissingThatItsRedundancyAllows(String redundancy) throws IOException {
         int stripe = form(redundancy).stripeBytes();
-        for (int length : new int[] {0, 1, CHUNK, stripe - 1, stripe, stripe + 1, 7 * stripe + 13}) {
+        for (int length : new int[] {0, 1, CHUNK, stripe - 1, stripe, stripe + 1, 7 * stripe + 13, 20 * stripe - 1}) {
             StripeWorld world = new StripeWorld(7, random);
             StripedStore store = world.client();
             byte[] content = content(random, length);
