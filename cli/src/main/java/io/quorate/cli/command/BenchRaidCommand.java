@@ -52,7 +52,7 @@ final class BenchRaidCommand implements Callable<Integer> {
             defaultValue = "60s",
             converter = Converters.TimeOrNone.class,
             description =
-                    "How long to write and read before the first round; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+                    "How long to write and read, and later to append, before the first round; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
     private Duration warmup;
 
     @Option(
@@ -69,7 +69,7 @@ final class BenchRaidCommand implements Callable<Integer> {
             defaultValue = "10s",
             converter = Converters.Time.class,
             description =
-                    "How long is appended before and after it; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+                    "How long is appended before and after each rebuild; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @Mixin

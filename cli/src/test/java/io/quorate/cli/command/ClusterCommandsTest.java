@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -138,7 +139,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void aWitnessVotesAndIsNeitherLeaderNorTheLastMember() throws IOException {
+    void aWitnessVotesAndIsNeitherLeaderNorTheLastMember(@TempDir Path files) throws IOException {
         String node = cluster.nodes().address(3);
         assertFails(ExitCode.USAGE, "not voter, observer or witness", "peers", "add", "orders", node, "--role", "king");
         assertFails(ExitCode.FAILED, "is no witness of", "peers", "add", "orders", node, "--role", "witness");
@@ -148,7 +149,10 @@ class ClusterCommandsTest {
         json(ExitCode.OK, "shards", "remove", "early", "--yes");
         json(ExitCode.OK, "shards", "create", "pair", "--nodes", "n1,n2");
         json(ExitCode.OK, "kv", "put", "pair", "key", "before");
-        json(ExitCode.OK, "peers", "add", "pair", node, "--role", "witness");
+        Path topology =
+                Files.writeString(files.resolve("pair.yaml"), "shards: {pair: {voters: [n1, n2], witnesses: [n3]}}");
+        json(ExitCode.OK, "topology", "apply", topology.toString(), "--yes");
+        assertThat(run("peers", "list", "pair").out()).contains("WITNESS");
         assertThat(json(ExitCode.OK, "peers", "add", "pair", node, "--role", "witness")
                         .findValuesAsText("role"))
                 .containsExactlyInAnyOrder("VOTER", "VOTER", "WITNESS");

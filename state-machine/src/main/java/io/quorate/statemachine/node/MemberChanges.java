@@ -329,7 +329,7 @@ final class MemberChanges {
                 soon,
                 "voters of " + shard,
                 () -> RemainingVoters.look(calls, shard, leader, staying),
-                RemainingVoters::areQuorum);
+                voters -> voters.areQuorum() && !voters.needOthers());
         remaining.checkQuorum();
         if (leaving.role() == Role.VOTER
                 && remaining.needOthers()

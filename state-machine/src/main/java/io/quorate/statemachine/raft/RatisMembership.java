@@ -137,7 +137,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
             return Optional.of(new MembershipException(
                     Fate.PASSING,
                     "a witness begins where all voters with data are; not known to be there: "
-                            + (lacking.isEmpty() ? view.self() : lacking)));
+                            + (lacking.isEmpty() ? view.self() : lacking) + "; remove first who is gone for good"));
         }
         int level = shard.state().facts().versions().featureLevel();
         return level >= VersionSupport.WITNESS

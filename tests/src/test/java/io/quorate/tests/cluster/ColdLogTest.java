@@ -12,6 +12,7 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.ship.ArchiveRestore;
+import io.quorate.topology.Peer;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.DirectoryArchiveStore;
@@ -49,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +59,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("chaos")
 class ColdLogTest {
     private static final StripeForm FORM = new StripeForm(Redundancy.parse("raid6:3+2"), 1 << 20);
+    /** Of the second segment: the policy changes while the first lies in stripes. */
+    private static final StripeForm LATER_FORM = new StripeForm(Redundancy.parse("rs:2+2"), 1 << 19);
+
     private static final int ENTRY_BYTES = 15_000;
     /** A little more than a segment. */
     private static final int ENTRIES = 4_700;
@@ -113,10 +118,11 @@ class ColdLogTest {
             List<Range> segments = sealTwoSegmentsAlikeOnAllMembers();
             assertCopiesStayIfAHolderFails(segments);
             moveOneSegmentBeforeAFailoverAndOneAfter();
+            replaceAMember();
             assertTailOfEachMember();
 
             List.of("h1", "h2", "h3").forEach(cluster.nodes::stop);
-            segments.forEach(this::assertNowhereElse);
+            assertNowhereElse(segments.get(0));
             cluster.startHolders();
             List.of("h2", "h4").forEach(cluster.nodes::stop);
             assertTailOfEachMember();
@@ -208,7 +214,8 @@ class ColdLogTest {
     }
 
     private void tierAllBut(long keepBytes) {
-        cluster.commit(leader -> leader.changeObject(new Tier(Optional.of(new TierPolicy(FORM, keepBytes))), PATIENCE));
+        cluster.commit(leader -> leader.changeObject(
+                new Tier(Optional.of(new TierPolicy(keepBytes > 0 ? FORM : LATER_FORM, keepBytes))), PATIENCE));
     }
 
     private List<StripedObject> striped() {
@@ -238,6 +245,26 @@ class ColdLogTest {
         cluster.lookUntil("the second segment is moved", () -> striped().size() == 2);
         cluster.nodes.start(leader);
         checkpointUntilEachKeeps(0);
+    }
+
+    /** The new one never had a copy; and the old one takes no chunks with it. */
+    private void replaceAMember() {
+        Peer fresh = cluster.nodes.define("n4");
+        cluster.nodes.start("n4");
+        cluster.nodes.open("n4", cluster.shard);
+        cluster.leader().membership().put(fresh, PATIENCE).join();
+        String old = Stream.of("n1", "n2")
+                .filter(node -> !node.equals(cluster.nodes.awaitLeader(cluster.shard)))
+                .findFirst()
+                .orElseThrow();
+        cluster.leader()
+                .membership()
+                .remove(cluster.nodes.peer(old).id(), PATIENCE)
+                .join();
+        cluster.nodes.stop(old);
+        checkpointUntilEachKeeps(0);
+        cluster.lookAfter(20);
+        cluster.lookAfter(20); // collects
     }
 
     private void assertTailOfEachMember() {

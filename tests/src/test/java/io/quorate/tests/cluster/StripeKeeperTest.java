@@ -98,10 +98,11 @@ class StripeKeeperTest {
         cluster.use(holder(1), ChunkUse.NONE);
         cluster.nodes.stop(holder(2));
         cluster.lookAfter(10);
-        assertThat(measured("missing.seats"))
-                .as("what was moved was not missing")
-                .isOne();
+        assertThat(measured("missing.seats")).isOne();
+        assertThat(files(0)).as("the spare may be needed").isEmpty();
         cluster.startHolders();
+        cluster.lookAfter(10);
+        assertThat(measured("missing.seats")).isZero();
         assertThat(files(0)).hasSize(1);
         assertThat(files(1)).isEmpty();
         assertReadFromTheFirstTwoSeats();

@@ -124,18 +124,22 @@ public final class Plan {
                 steps.add(new Step.Add(shard, node, role));
             }
         });
-        // one witness at a time: the old one leaves before the new one comes, and others behind that
-        removeOthers(shard, with(Role.WITNESS, before), form, steps);
+        // nobody leaves before a first witness is there; the next one comes last, when those that may be dead are out
+        List<NodeId> old = with(Role.WITNESS, before);
+        List<Step> witness = new ArrayList<>();
+        removeOthers(shard, old, form, witness);
         with(Role.WITNESS, form).stream()
-                .filter(node -> !before.members().containsKey(node))
-                .forEach(node -> steps.add(new Step.Add(shard, node, Role.WITNESS)));
+                .filter(node -> !old.contains(node))
+                .forEach(node -> witness.add(new Step.Add(shard, node, Role.WITNESS)));
+        int beforeRemovals = steps.size();
         removeOthers(
                 shard,
                 before.members().keySet().stream()
-                        .filter(node -> before.members().get(node).holdsData())
+                        .filter(node -> !old.contains(node))
                         .toList(),
                 form,
                 steps);
+        steps.addAll(old.isEmpty() ? beforeRemovals : steps.size(), witness);
     }
 
     private static void removeOthers(ShardId shard, List<NodeId> members, Shard form, List<Step> steps) {

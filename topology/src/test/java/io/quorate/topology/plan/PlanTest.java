@@ -77,9 +77,11 @@ class PlanTest {
         assertThat(plan(pair, with(shard(Map.of(node(4), Role.WITNESS), 1, 5))))
                 .containsExactly(
                         "node n5 becomes a voter of shard orders",
+                        "node n2 leaves shard orders",
                         "node n3 leaves shard orders",
-                        "node n4 becomes a witness of shard orders",
-                        "node n2 leaves shard orders");
+                        "node n4 becomes a witness of shard orders");
+        assertThat(plan(with(shard(1, 2, 4)), pair))
+                .containsExactly("node n3 becomes a witness of shard orders", "node n4 leaves shard orders");
         assertThatThrownBy(() -> plan(pair, with(shard(1, 2, 3)))).hasMessageContaining("be no longer the witness");
         assertThatThrownBy(() -> plan(with(shard(1, 2, 3)), pair)).hasMessageContaining("become the witness");
     }

@@ -1,6 +1,7 @@
 package io.quorate.cli.bench.raid;
 
 import io.quorate.cli.bench.load.LogAppends;
+import io.quorate.cli.bench.measure.Median;
 import io.quorate.cli.bench.measure.PlainFile;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
@@ -51,7 +52,7 @@ public final class RaidBenchmark {
      * @param rounds of writing the file, and of reading it
      * @param warmup how long it is written and read before that; once at least
      * @param rebuildBytesPerSecond limit of the rebuild during which the shard is appended to
-     * @param load how long it is appended to before and after it
+     * @param load how long it is appended to before and after each rebuild
      */
     public record Extent(long fileBytes, int rounds, Duration warmup, long rebuildBytesPerSecond, Duration load) {}
 
@@ -161,13 +162,7 @@ public final class RaidBenchmark {
         progress.accept("rebuilding again, with a limit");
         double limited = emptyOne(store, false);
         store.collect();
-        progress.accept("appending, for practice and then alone");
-        appendFor(appends);
-        appendFor(appends);
-        double before = appendFor(appends);
-        progress.accept("rebuilding again, as a shard's leader does, while the shard is appended to");
-        Beside beside = appendBeside(store, appends);
-        double after = appendFor(appends);
+        Beside beside = appendInTurn(store, appends);
         return new RaidReport(
                 extent.fileBytes,
                 form.redundancy().toString(),
@@ -182,7 +177,7 @@ public final class RaidBenchmark {
                 extent.rebuildBytesPerSecond / 1e6,
                 limited,
                 beside.rebuilt,
-                List.of(before, after),
+                beside.alone,
                 beside.appends);
     }
 
@@ -231,12 +226,16 @@ public final class RaidBenchmark {
         return rates;
     }
 
-    private record Beside(double rebuilt, double appends) {}
+    private record Beside(double rebuilt, List<Double> alone, List<Double> appends) {}
 
     /** In megabytes a second. */
     private static double rebuild(StripedStore store, Rebuild.Plan plan) throws IOException {
         long began = System.nanoTime();
-        return store.rebuild(plan, ignored -> {}).bytes() / 1e6 / ((System.nanoTime() - began) / 1e9);
+        Rebuild.Report report = store.rebuild(plan, ignored -> {});
+        if (!report.left().isEmpty() && report.bytes() > 0) {
+            throw new IOException("the rebuild did not get to its end: " + report.left());
+        }
+        return report.bytes() / 1e6 / ((System.nanoTime() - began) / 1e9);
     }
 
     /** Of the nodes without a replica of the shard, the one that holds the most. */
@@ -250,18 +249,39 @@ public final class RaidBenchmark {
         return rebuild(store, new Rebuild.Plan(gone, Set.of(), extent.rebuildBytesPerSecond, gentle));
     }
 
-    /** Appends until a node is empty. */
-    private Beside appendBeside(StripedStore store, LogAppends appends) throws InterruptedException {
-        CompletableFuture<Double> rebuilt = CompletableFuture.supplyAsync(() -> {
+    /** Alone, and until a node is empty of one file, round by round: the machine changes more than a rebuild does. */
+    private Beside appendInTurn(StripedStore store, LogAppends appends) throws IOException, InterruptedException {
+        for (int round = 2; round <= extent.rounds; round++) {
+            store.delete(store.find("round-" + round).orElseThrow());
+        }
+        store.collect();
+        progress.accept("appending, for practice");
+        long begin = System.nanoTime();
+        appends.run(count -> System.nanoTime() - begin < extent.warmup.toNanos());
+        List<Double> alone = new ArrayList<>(List.of(appendFor(appends)));
+        List<Double> beside = new ArrayList<>();
+        List<Double> rebuilt = new ArrayList<>();
+        for (int round = 1; round <= extent.rounds; round++) {
+            progress.accept(
+                    "round " + round + "/" + extent.rounds + ": appending beside a rebuild as a leader does it");
+            CompletableFuture<Double> rebuild = emptyOneGently(store);
+            long began = System.nanoTime();
+            beside.add(appends.run(count -> !rebuild.isDone()) / ((System.nanoTime() - began) / 1e9));
+            rebuilt.add(rebuild.join());
+            store.collect();
+            alone.add(appendFor(appends));
+        }
+        return new Beside(Median.of(rebuilt), alone, beside);
+    }
+
+    private CompletableFuture<Double> emptyOneGently(StripedStore store) {
+        return CompletableFuture.supplyAsync(() -> {
             try {
                 return emptyOne(store, true);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
-        long began = System.nanoTime();
-        long sent = appends.run(count -> !rebuilt.isDone());
-        return new Beside(rebuilt.join(), sent / ((System.nanoTime() - began) / 1e9));
     }
 
     private double appendFor(LogAppends appends) throws InterruptedException {

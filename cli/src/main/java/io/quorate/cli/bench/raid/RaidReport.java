@@ -5,6 +5,7 @@ import io.quorate.cli.bench.measure.Median;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * What was measured: rates in megabytes (1,000,000 bytes) a second, of each round.
@@ -20,8 +21,8 @@ import java.util.stream.Collectors;
  * @param limit of the rebuilds behind that
  * @param limited what one of them wrote, alone
  * @param gentle what one wrote that left time to others, as a shard's leader does it, while the shard was appended to
- * @param appendsAlone a second, before and after it
- * @param appendsBeside a second, during it
+ * @param appendsAlone a second, before, between and after such rebuilds
+ * @param appendsBeside a second, during each
  */
 public record RaidReport(
         long fileBytes,
@@ -36,7 +37,7 @@ public record RaidReport(
         double limited,
         double gentle,
         List<Double> appendsAlone,
-        double appendsBeside) {
+        List<Double> appendsBeside) {
     public RaidReport {
         disk = List.copyOf(disk);
         stored = List.copyOf(stored);
@@ -44,6 +45,7 @@ public record RaidReport(
         read = List.copyOf(read);
         degraded = List.copyOf(degraded);
         appendsAlone = List.copyOf(appendsAlone);
+        appendsBeside = List.copyOf(appendsBeside);
     }
 
     /** Medians. */
@@ -58,19 +60,25 @@ public record RaidReport(
         return Median.of(degraded) / Median.of(read);
     }
 
-    /** Of the mean before and after. */
+    /** Median of the rounds, each against the mean before and after it. */
     @JsonProperty
     public double appendsBesideToAlone() {
-        return appendsBeside
-                / appendsAlone.stream().mapToDouble(rate -> rate).average().orElse(1);
+        return Median.of(IntStream.range(0, appendsBeside.size())
+                .mapToObj(i -> 2 * appendsBeside.get(i) / (appendsAlone.get(i) + appendsAlone.get(i + 1)))
+                .toList());
     }
 
     private static String line(String what, List<Double> rates) {
+        return line(what, rates, " MB/s");
+    }
+
+    private static String line(String what, List<Double> rates, String unit) {
         return String.format(
                 Locale.ROOT,
-                "%-16s %6.0f MB/s  (rounds: %s)%n",
+                "%-16s %6.0f%s  (rounds: %s)%n",
                 what,
                 Median.of(rates),
+                unit,
                 rates.stream()
                         .map(rate -> String.format(Locale.ROOT, "%.0f", rate))
                         .collect(Collectors.joining(" ")));
@@ -86,12 +94,8 @@ public record RaidReport(
                 + String.format(Locale.ROOT, "%-16s %6.0f MB/s%n", "rebuild", rebuild)
                 + String.format(Locale.ROOT, "%-16s %6.1f MB/s of %.1f%n", "  with a limit", limited, limit)
                 + String.format(Locale.ROOT, "%-16s %6.1f MB/s%n", "  beside appends", gentle)
-                + String.format(
-                        Locale.ROOT,
-                        "appends          %,.0f/s beside it, %,.0f and %,.0f/s alone%n",
-                        appendsBeside,
-                        appendsAlone.get(0),
-                        appendsAlone.get(1))
+                + line("appends alone", appendsAlone, "/s")
+                + line("  beside it", appendsBeside, "/s")
                 + String.format(
                         Locale.ROOT,
                         "chunks to disk %.2f, degraded to healthy %.2f, appends beside a rebuild %.2f",

@@ -121,6 +121,9 @@ final class ObjectWriter {
             length += next.get().bytes();
             pace.spend(next.get().bytes());
             number++;
+            if (next.get().bytes() < draft.form().stripeBytes()) {
+                break; // only the last one may be short, also of a file that grows
+            }
             underWay.add(next.get());
             // older ones are answered by all that have not failed; what is still sent to others fails its checksum
             // there

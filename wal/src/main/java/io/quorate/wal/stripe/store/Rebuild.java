@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  * Writes lost chunks anew, object after object: makes them of the others, on a node that the shard's log has named for them before, and lets
  * that log say that they count from now on. Whoever began it later wins; one that was broken off goes on where it was.
  *
- * <p>Chunks that are there and only have to move count where they are until then. They come last, so that they take neither time nor a node from
+ * <p>Chunks that are there and only have to move count where they are until then. They come last, so that they begin with neither time nor a node of
  * those that are missing.
  */
 public final class Rebuild {
@@ -143,13 +143,25 @@ public final class Rebuild {
         }
     }
 
+    private boolean isToLeave(Survey survey, NodeId node) {
+        return plan.gone.contains(node) || survey.use(node) == ChunkUse.NONE;
+    }
+
     /** Seats whose chunks are lost, or are to leave their node, or that somebody began to write elsewhere. */
     private Set<Integer> lostSeats(Survey survey, StripedObject object, NodeChoice choice) throws IOException {
+        // it may be lost, and then needs the node that a move would take
+        boolean waits = object.seats().stream()
+                .map(seat -> seat.place().node())
+                .anyMatch(node -> survey.silent().containsKey(node) && !isToLeave(survey, node));
         Set<Integer> lost = new HashSet<>();
         for (int number = 0; number < object.seats().size(); number++) {
             Seat seat = object.seats().get(number);
             NodeId node = seat.place().node();
-            boolean gone = plan.gone.contains(node) || survey.use(node) == ChunkUse.NONE;
+            boolean gone = isToLeave(survey, node);
+            if (gone && waits && !plan.gone.contains(node) && survey.condition(object, number) == Condition.HELD) {
+                left.add(object.name() + ": " + node + " keeps its chunks while another holder does not answer");
+                continue;
+            }
             if (gone || survey.condition(object, number) == Condition.LOST) {
                 lost.add(number);
             } else if (seat.next().isPresent()) {

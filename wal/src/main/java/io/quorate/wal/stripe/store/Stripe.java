@@ -46,7 +46,7 @@ final class Stripe {
             Stripe full = spent.orElseGet(() -> of(form.stripeBytes()));
             int data = form.redundancy().data();
             int bytes = 0;
-            for (int i = 0; i < data; i++) {
+            for (int i = 0; i < data && bytes == i * form.chunkBytes(); i++) { // a file may go on behind its end
                 bytes += object.readNBytes(full.roomOf(i), ChunkFrame.HEADER_BYTES, form.chunkBytes());
                 if (bytes == 0) {
                     return Optional.empty();

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** A shard's log and nodes with simulated disks, and clients of which each may die at any of its calls, before or after it took effect. */
@@ -44,6 +45,7 @@ final class StripeWorld {
 
     private UUID group = new UUID(17, 17);
     private boolean logIsAway;
+    private boolean sendsLate;
     private long lsn = 100;
     private long millis;
     private Client last = new Client(Integer.MAX_VALUE, 0, () -> {});
@@ -51,6 +53,7 @@ final class StripeWorld {
     private static final class Node {
         SimulatedDisk disk = new SimulatedDisk();
         boolean down;
+        boolean full;
     }
 
     /** Ends a client: no code of its own runs any more. */
@@ -93,6 +96,21 @@ final class StripeWorld {
     /** Whether questions to the log fail. */
     void logIsAway(boolean now) {
         logIsAway = now;
+    }
+
+    /** From now on a chunk leaves its writer's memory only when that waits for the answer. */
+    void sendLate() {
+        sendsLate = true;
+    }
+
+    /** Whether the last client reaches neither log nor nodes; an answer that is on its way is lost. */
+    void cutOff(boolean now) {
+        last.cutOff = now;
+    }
+
+    /** Takes no more bytes; all else works. */
+    void fill(NodeId node) {
+        nodes.get(node).full = true;
     }
 
     /** How often any node was, by anybody. */
@@ -169,6 +187,7 @@ final class StripeWorld {
         private final Runnable meanwhile;
         private final Listing atFirst = objects.list();
         private int steps;
+        private boolean cutOff;
 
         Client(int diesAt, int interruptedAt, Runnable meanwhile) {
             this.diesAt = diesAt;
@@ -185,6 +204,12 @@ final class StripeWorld {
             }
         }
 
+        private void checkReaches() throws IOException {
+            if (cutOff) {
+                throw new IOException("no answer");
+            }
+        }
+
         @Override
         public UUID group() {
             return group;
@@ -193,19 +218,21 @@ final class StripeWorld {
         @Override
         public Listing objects() throws IOException {
             step();
-            if (logIsAway) {
+            if (logIsAway || cutOff) {
                 throw new IOException("no leader");
             }
             return answersLate ? atFirst : objects.list();
         }
 
         @Override
-        public Lsn change(StripeCommand command) throws RefusedException {
+        public Lsn change(StripeCommand command) throws IOException {
             step();
+            checkReaches();
             LogRecord record = LogRecord.sessionless(EntryKind.STRIPE, command.encode());
             LogEntry entry = new LogEntry(new Lsn(++lsn), 1, millis, record);
             ApplyResult result = objects.apply(entry);
             step();
+            checkReaches();
             if (result.refused()) {
                 throw new RefusedException(result.value().utf8());
             }
@@ -232,16 +259,35 @@ final class StripeWorld {
         @Override
         public CompletableFuture<Bytes> call(NodeId node, ChunkRequest request) {
             step();
-            CompletableFuture<Bytes> answer = answer(nodes.get(node), request);
+            if (sendsLate && request.operation() == Operation.WRITE) {
+                return whenWaitedFor(() -> answer(nodes.get(node), request));
+            }
+            CompletableFuture<Bytes> answer = cutOff ? unreachable() : answer(nodes.get(node), request);
             step();
-            return answer;
+            return cutOff ? unreachable() : answer;
         }
+    }
+
+    private static CompletableFuture<Bytes> whenWaitedFor(Supplier<CompletableFuture<Bytes>> call) {
+        return new CompletableFuture<>() {
+            @Override
+            public Bytes join() {
+                return call.get().join();
+            }
+        };
+    }
+
+    private static CompletableFuture<Bytes> unreachable() {
+        return CompletableFuture.failedFuture(new ChunkException(Problem.UNREACHABLE, "down"));
     }
 
     private CompletableFuture<Bytes> answer(Node node, ChunkRequest request) {
         asked.merge(request.operation(), 1, Integer::sum);
         if (node.down) {
-            return CompletableFuture.failedFuture(new ChunkException(Problem.UNREACHABLE, "down"));
+            return unreachable();
+        }
+        if (node.full && (request.operation() == Operation.WRITE || request.operation() == Operation.BEGIN)) {
+            return CompletableFuture.failedFuture(new ChunkException(Problem.DISK, "no room"));
         }
         Bytes header = request.encodeHeader();
         byte[] message = new byte[header.length() + request.frame().length()];
