@@ -56,18 +56,37 @@ final class Campaign {
         }
     }
 
-    private void begin(PeerId leader, TermIndexProto last) {
-        StartLeaderElectionRequestProto request = StartLeaderElectionRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(RaftPeerId.valueOf(leader.toString()).toByteString())
-                        .setReplyId(RaftPeerId.valueOf(view.self().toString()).toByteString())
-                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(shard.group())))
-                .setLeaderLastEntry(last)
-                .build();
+    /** On a leader that appends nothing: has a follower campaign, which it does if it has the whole log. Waits for its answer. */
+    void handTo(PeerId heir) {
         try {
-            shard.node().server().get().startLeaderElection(request);
+            shard.node()
+                    .server()
+                    .get()
+                    .getServerRpc()
+                    .startLeaderElection(request(
+                            view.self(),
+                            heir,
+                            view.log().getLastEntryTermIndex().toProto()));
+        } catch (IOException e) {
+            log.debug("[{}] {} cannot be told to campaign", view.self(), heir, e);
+        }
+    }
+
+    private void begin(PeerId leader, TermIndexProto last) {
+        try {
+            shard.node().server().get().startLeaderElection(request(leader, view.self(), last));
         } catch (IOException e) {
             log.warn("[{}] cannot campaign; the election timeout will tell", view.self(), e);
         }
+    }
+
+    private StartLeaderElectionRequestProto request(PeerId leader, PeerId heir, TermIndexProto last) {
+        return StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(RaftPeerId.valueOf(leader.toString()).toByteString())
+                        .setReplyId(RaftPeerId.valueOf(heir.toString()).toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(shard.group())))
+                .setLeaderLastEntry(last)
+                .build();
     }
 }

@@ -120,7 +120,7 @@ final class RatisShard implements HostedShard, GroupEvents {
                 new LogTailer(view, state, committed, cold, shared.executors().readers());
         this.shipping = new LogShipping(context, appends, tailer, slots, primary, system);
         this.standstill = new StandstillWatch(view, state, health, this::parked, this::healed);
-        this.witness = new WitnessLeader(context, membership);
+        this.witness = new WitnessLeader(context, campaign);
         this.agreement = new VersionAgreement(view, descriptor.groupId(), shared.peers(), state);
     }
 
