@@ -113,6 +113,7 @@ class CommandAnswersTest {
                 "raid put events one " + input + " --redundancy raid1:2",
                 "raid get events one --save " + directory.resolve("got"),
                 "raid convert events one --redundancy raid5:2+1",
+                "raid snapshot events state --redundancy raid1:2",
                 "raid status events",
                 "raid locate events one",
                 "raid rebuild events",
