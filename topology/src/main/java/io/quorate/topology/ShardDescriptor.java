@@ -1,12 +1,12 @@
 package io.quorate.topology;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * What a shard is: identity, the application that its entries are applied by, and its members at creation. The members in
@@ -78,14 +78,13 @@ public record ShardDescriptor(
 
     /** What a peer that joins is to be opened with: it says whether that is a witness, and names no other. */
     public ShardDescriptor forJoining(Peer peer) {
-        Stream<Peer> withData = peers.stream().filter(named -> named.role().holdsData());
-        return withPeers((peer.role().holdsData()
-                        ? withData
-                        : Stream.concat(
-                                withData.filter(named ->
-                                        !named.id().node().equals(peer.id().node())),
-                                Stream.of(peer)))
-                .toList());
+        List<Peer> named = new ArrayList<>(peers);
+        named.removeIf(other -> !other.role().holdsData());
+        if (!peer.role().holdsData()) {
+            named.removeIf(other -> other.id().node().equals(peer.id().node()));
+            named.add(peer);
+        }
+        return withPeers(named);
     }
 
     /**

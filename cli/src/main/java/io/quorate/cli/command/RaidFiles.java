@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.NewObject;
+import io.quorate.wal.stripe.store.StripedStore;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,6 +66,20 @@ final class RaidFiles {
         }
     }
 
+    /** What writes one. */
+    abstract static class OnNewFile extends OnOneFile {
+        @Mixin
+        private StripeOptions stripes;
+
+        @Option(names = "--replace", description = "Take the place of a file of that name.")
+        private boolean replace;
+
+        final StripedObject write(StripedStore store, InputStream content) throws IOException {
+            Optional<StripedObject> there = replace ? store.find(name()) : Optional.empty();
+            return store.write(new NewObject(name(), stripes.form(), there), content);
+        }
+    }
+
     /** Writes. */
     @Command(
             name = "put",
@@ -80,26 +95,19 @@ final class RaidFiles {
                 "  quorate raid put orders backup/monday backup.tar",
                 "  quorate raid put orders backup/monday backup.tar --redundancy rs:10+4 --replace"
             })
-    static final class Put extends OnOneFile {
+    static final class Put extends OnNewFile {
         @Spec
         private CommandSpec spec;
 
         @Parameters(index = "2", paramLabel = "FILE", description = "What to write.")
         private Path file;
 
-        @Mixin
-        private StripeOptions stripes;
-
-        @Option(names = "--replace", description = "Take the place of a file of that name.")
-        private boolean replace;
-
         @Override
         public void run() {
             Converters.readable(spec, "FILE", file);
             StripedObject written = objects(store -> {
-                Optional<StripedObject> there = replace ? store.find(name()) : Optional.empty();
                 try (InputStream content = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
-                    return store.write(new NewObject(name(), stripes.form(), there), content);
+                    return write(store, content);
                 }
             });
             print(written, "is written");

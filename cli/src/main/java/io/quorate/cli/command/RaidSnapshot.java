@@ -3,11 +3,8 @@ package io.quorate.cli.command;
 import io.quorate.statemachine.node.ShardSnapshot;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.stripe.StripedObject;
-import io.quorate.wal.stripe.store.NewObject;
 import java.util.Map;
-import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Writes a shard's state as a striped file. */
@@ -25,25 +22,16 @@ import picocli.CommandLine.Option;
             "  quorate raid snapshot orders state/monday",
             "  quorate raid snapshot backups orders/monday --of orders --redundancy rs:10+4"
         })
-final class RaidSnapshot extends RaidFiles.OnOneFile {
+final class RaidSnapshot extends RaidFiles.OnNewFile {
     @Option(names = "--of", paramLabel = "SHARD", description = "Whose state it is. Default: that of the file's shard.")
     private ShardId of;
-
-    @Mixin
-    private StripeOptions stripes;
-
-    @Option(names = "--replace", description = "Take the place of a file of that name.")
-    private boolean replace;
 
     @Override
     public void run() {
         ShardId source = of == null ? shard() : of;
         cluster().admin(output()::progress, admin -> {
             try (ShardSnapshot state = new ShardSnapshot(admin, source)) {
-                StripedObject written = objects(store -> {
-                    Optional<StripedObject> there = replace ? store.find(name()) : Optional.empty();
-                    return store.write(new NewObject(name(), stripes.form(), there), state);
-                });
+                StripedObject written = objects(store -> write(store, state));
                 print(
                         written,
                         "has shard " + source + " at entry " + state.lsn(),

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -356,32 +355,12 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** Makes a checkpoint on every member that can be reached; LSN by node. */
     public Map<String, JsonNode> checkpoint(ShardId shard) {
-        return onEach(ClusterCalls.members(leader(shard)), shard, "checkpoint");
+        return new EachReplica(calls, shard, patience).ask("checkpoint", role -> true);
     }
 
     /** State digests of every member with data that can be reached, by node. */
     public Map<String, JsonNode> digests(ShardId shard) {
-        return onEach(
-                ClusterCalls.members(leader(shard)).stream()
-                        .filter(peer -> peer.role().holdsData())
-                        .toList(),
-                shard,
-                "digest");
-    }
-
-    private Map<String, JsonNode> onEach(List<Peer> peers, ShardId shard, String operation) {
-        Map<String, JsonNode> answers = new TreeMap<>();
-        for (Peer peer : peers) {
-            JsonNode answer;
-            try {
-                answer = calls.call(
-                        peer.address(), operation, ClusterCalls.none().put("shard", shard.value()), patience);
-            } catch (AdminException e) {
-                answer = ClusterCalls.none().put("error", e.getMessage());
-            }
-            answers.put(peer.id().node().value(), answer);
-        }
-        return answers;
+        return new EachReplica(calls, shard, patience).ask("digest", Role::holdsData);
     }
 
     /** Asks the replica on one node, whoever leads, once it has applied an LSN. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * The nodes of the cluster, in its metadata: carried out on the metadata shard's leader. Blocking.
@@ -63,20 +64,21 @@ final class NodeRegistry {
         NodeId node = DescriptorJson.parse(() -> new NodeId(DescriptorJson.text(arguments, "node")));
         String zone =
                 DescriptorJson.parse(() -> Zones.check(arguments.path("zone").asText()));
-        ObjectNode before = metadata.get(NodeRecord.key(node)).orElseThrow(() -> unknown(node));
-        ObjectNode placed = NodeRecord.read(before).in(zone).write();
-        metadata.replace(NodeRecord.key(node), Optional.of(before), Optional.of(placed));
-        return placed;
+        return change(node, record -> record.in(zone));
     }
 
     /** Says which chunks a node is given: {@code {node, chunks}}. Answers with its record. */
     JsonNode use(JsonNode arguments) {
         NodeId node = DescriptorJson.parse(() -> new NodeId(DescriptorJson.text(arguments, "node")));
         ChunkUse chunks = DescriptorJson.parse(() -> ChunkUse.parse(DescriptorJson.text(arguments, "chunks")));
+        return change(node, record -> record.given(chunks));
+    }
+
+    private JsonNode change(NodeId node, UnaryOperator<NodeRecord> change) {
         ObjectNode before = metadata.get(NodeRecord.key(node))
                 .filter(document -> NodeRecord.read(document).isRegistered())
                 .orElseThrow(() -> unknown(node));
-        ObjectNode after = NodeRecord.read(before).given(chunks).write();
+        ObjectNode after = change.apply(NodeRecord.read(before)).write();
         metadata.replace(NodeRecord.key(node), Optional.of(before), Optional.of(after));
         return after;
     }

@@ -229,10 +229,10 @@ public final class RaidBenchmark {
     private record Beside(double rebuilt, List<Double> alone, List<Double> appends) {}
 
     /** In megabytes a second. */
-    private static double rebuild(StripedStore store, Rebuild.Plan plan) throws IOException {
+    private double rebuild(StripedStore store, Rebuild.Plan plan) throws IOException {
         long began = System.nanoTime();
         Rebuild.Report report = store.rebuild(plan, ignored -> {});
-        if (!report.left().isEmpty() && report.bytes() > 0) {
+        if (!report.left().isEmpty() && form.redundancy().failuresSurvived() > 0) { // else there is no spare
             throw new IOException("the rebuild did not get to its end: " + report.left());
         }
         return report.bytes() / 1e6 / ((System.nanoTime() - began) / 1e9);
@@ -256,9 +256,8 @@ public final class RaidBenchmark {
         }
         store.collect();
         progress.accept("appending, for practice");
-        long begin = System.nanoTime();
-        appends.run(count -> System.nanoTime() - begin < extent.warmup.toNanos());
-        List<Double> alone = new ArrayList<>(List.of(appendFor(appends)));
+        appendFor(appends, extent.warmup);
+        List<Double> alone = new ArrayList<>(List.of(appendFor(appends, extent.load)));
         List<Double> beside = new ArrayList<>();
         List<Double> rebuilt = new ArrayList<>();
         for (int round = 1; round <= extent.rounds; round++) {
@@ -269,7 +268,7 @@ public final class RaidBenchmark {
             beside.add(appends.run(count -> !rebuild.isDone()) / ((System.nanoTime() - began) / 1e9));
             rebuilt.add(rebuild.join());
             store.collect();
-            alone.add(appendFor(appends));
+            alone.add(appendFor(appends, extent.load));
         }
         return new Beside(Median.of(rebuilt), alone, beside);
     }
@@ -284,9 +283,9 @@ public final class RaidBenchmark {
         });
     }
 
-    private double appendFor(LogAppends appends) throws InterruptedException {
+    private static double appendFor(LogAppends appends, Duration time) throws InterruptedException {
         long begin = System.nanoTime();
-        long sent = appends.run(count -> System.nanoTime() - begin < extent.load.toNanos());
+        long sent = appends.run(count -> System.nanoTime() - begin < time.toNanos());
         return sent / ((System.nanoTime() - begin) / 1e9);
     }
 
