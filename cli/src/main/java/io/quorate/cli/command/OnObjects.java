@@ -7,6 +7,7 @@ import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.Progress;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -49,15 +50,18 @@ abstract class OnObjects extends OnOneShard {
             long now = System.nanoTime();
             if (now - next[0] >= 0) {
                 next[0] = now + TOLD_EVERY_NANOS;
-                double left =
-                        (double) (progress.totalBytes() - progress.doneBytes()) / Math.max(1, progress.doneBytes());
-                output().progress(String.format(
-                        "%s of %s, %d s left; at %s",
-                        Amount.size(progress.doneBytes()),
-                        Amount.size(progress.totalBytes()),
-                        Math.round(left * TimeUnit.NANOSECONDS.toSeconds(now - began)),
-                        progress.object()));
+                output().progress(text(progress, Duration.ofNanos(now - began)));
             }
         };
+    }
+
+    static String text(Progress progress, Duration taken) {
+        double left = (double) (progress.totalBytes() - progress.doneBytes()) / Math.max(1, progress.doneBytes());
+        return String.format(
+                "%s of %s, %d s left; at %s",
+                Amount.size(progress.doneBytes()),
+                Amount.size(progress.totalBytes()),
+                Math.round(left * taken.toMillis() / 1000),
+                progress.object());
     }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -51,10 +52,10 @@ final class RaidRebuild extends OnObjects implements Callable<Integer> {
     @Option(
             names = "--max-rate",
             paramLabel = "SIZE",
-            defaultValue = "0B",
             converter = Converters.Pace.class,
-            description = "What to write a second at most; 0B for no limit. Default: ${DEFAULT-VALUE}")
-    private long bytesPerSecond;
+            description = "What to write a second, though appends get slower by it; 0B for all that it can."
+                    + " Default: it works for a fifth of the time, and leaves the rest to them")
+    private Optional<Long> bytesPerSecond = Optional.empty();
 
     @Override
     public Integer call() {
@@ -75,7 +76,8 @@ final class RaidRebuild extends OnObjects implements Callable<Integer> {
         Survey survey = store.survey();
         checkKnown(survey, without);
         checkKnown(survey, spares);
-        Rebuild.Plan plan = new Rebuild.Plan(Set.copyOf(without), Set.copyOf(spares), bytesPerSecond);
+        Rebuild.Plan plan = new Rebuild.Plan(
+                Set.copyOf(without), Set.copyOf(spares), bytesPerSecond.orElse(0L), bytesPerSecond.isEmpty());
         Rebuild.Report report = store.rebuild(survey, plan, told());
         List<String> left = new ArrayList<>(report.left());
         survey.silent().forEach((node, why) -> {

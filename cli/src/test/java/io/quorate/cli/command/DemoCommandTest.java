@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.node.ConfigFile;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -103,6 +104,7 @@ class DemoCommandTest {
                 "demo",
                 "raid",
                 "--json",
+                "--keep",
                 "--timeout",
                 PATIENCE,
                 "--input",
@@ -116,8 +118,18 @@ class DemoCommandTest {
                 .isGreaterThan(report.path("bytes").asLong() / 2);
         assertThat(report.path("storageFactor").asDouble()).isBetween(1.5, 1.55);
         assertThat(report.path("findings")).isEmpty();
-        assertThat(place).doesNotExist();
         assertThat(children()).isSubsetOf(before);
+        assertThat(chunkBytesByDu(place) / report.path("bytes").asDouble()).isBetween(1.5, 1.55);
+    }
+
+    /** Whole blocks, and directories, too. */
+    private static long chunkBytesByDu(Path nodes) throws IOException {
+        Process du = new ProcessBuilder("sh", "-c", "du -skc */chunks | tail -n 1 | cut -f 1")
+                .directory(nodes.toFile())
+                .start();
+        try (BufferedReader total = du.inputReader()) {
+            return 1024 * Long.parseLong(total.readLine());
+        }
     }
 
     /** Somebody else writes to the shard meanwhile: voters then hold what was never sent. */

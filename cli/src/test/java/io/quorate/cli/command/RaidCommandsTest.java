@@ -153,8 +153,9 @@ class RaidCommandsTest {
         cluster.nodes().start(4);
         assertThat(cluster.run("nodes", "add", cluster.nodes().address(4)).out())
                 .startsWith("node n4 at ");
-        JsonNode rebuilt = json(ExitCode.OK, "rebuild orders --without n3 --max-rate 100MiB");
-        assertThat(rebuilt.path("places").asInt()).isEqualTo(1);
+        CommandRun rebuilt = cluster.run("raid rebuild orders --without n3 --max-rate 500KiB".split(" "));
+        assertThat(rebuilt.out()).as("%s", rebuilt).startsWith("rebuilt 1 node's part");
+        assertThat(rebuilt.err()).containsPattern(" of 1\\.\\d+ MiB, \\d+ s left; at a/b");
         assertThat(done("raid rebuild orders")).as("n3 holds nothing now").contains("nothing is lost");
         assertThat(json(ExitCode.OK, "locate orders a/b").path("seats").findValuesAsText("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n4");
@@ -350,7 +351,7 @@ class RaidCommandsTest {
         assertThat(cluster.json(ExitCode.OK, "nodes", "list").findValuesAsText("chunks"))
                 .containsExactly("spare", "normal", "normal", "none");
         cluster.nodes().stop(4); // and is not waited for
-        json(ExitCode.OK, "rebuild orders");
+        assertThat(json(ExitCode.OK, "rebuild orders").path("places").asInt()).isPositive();
         assertThat(json(ExitCode.OK, "locate orders c").path("seats").findValuesAsText("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n3");
         cluster.nodes().start(4);

@@ -5,6 +5,6 @@ package io.quorate.wal.stripe.store;
  *
  * @param object that is worked on
  * @param doneBytes of chunks
- * @param totalBytes of chunks, all in all
+ * @param totalBytes of chunks, all in all, as far as that is known now; without what an earlier run has done
  */
 public record Progress(String object, long doneBytes, long totalBytes) {}

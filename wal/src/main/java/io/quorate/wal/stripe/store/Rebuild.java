@@ -47,7 +47,9 @@ public final class Rebuild {
     private final Map<NodeId, String> unfit = new TreeMap<>();
 
     private long doneBytes;
-    private long totalBytes;
+    /** Of objects that have not been begun with. */
+    private long waitingBytes;
+
     private int rebuilt;
 
     /**
@@ -123,7 +125,7 @@ public final class Rebuild {
                 (survey.condition(object, seat) == Condition.HELD ? moving : missing)
                         .computeIfAbsent(object, first -> new HashSet<>())
                         .add(seat);
-                totalBytes += object.form().seatBytes(object.length());
+                waitingBytes += object.form().seatBytes(object.length());
             }
         }
         rebuildAll(missing, "has lost", choice, stop);
@@ -135,10 +137,12 @@ public final class Rebuild {
     private void rebuildAll(Map<StripedObject, Set<Integer>> lost, String why, NodeChoice choice, BooleanSupplier stop)
             throws IOException {
         for (Map.Entry<StripedObject, Set<Integer>> entry : lost.entrySet()) {
+            StripedObject object = entry.getKey();
+            waitingBytes -= entry.getValue().size() * object.form().seatBytes(object.length());
             try {
-                rebuild(entry.getKey(), entry.getValue(), why, choice, stop);
+                rebuild(object, entry.getValue(), why, choice, stop);
             } catch (RefusedException | UnreadableException e) {
-                left.add(entry.getKey().name() + ": " + e.getMessage());
+                left.add(object.name() + ": " + e.getMessage());
             }
         }
     }
@@ -286,7 +290,9 @@ public final class Rebuild {
                 targets.awaitWritten();
             }
             doneBytes += written;
-            progress.accept(new Progress(object.name(), doneBytes, totalBytes));
+            long stripeBytes = targets.left() * object.form().seatBytes(object.length()) / object.stripes();
+            long leftBytes = waitingBytes + (object.stripes() - stripe - 1) * stripeBytes;
+            progress.accept(new Progress(object.name(), doneBytes, doneBytes + leftBytes));
             pace.spend(written);
         }
         for (int seat : targets.finish(object.stripes())) {

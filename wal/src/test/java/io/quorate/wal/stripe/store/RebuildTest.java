@@ -7,6 +7,7 @@ import static io.quorate.wal.stripe.store.StoreCalls.read;
 import static io.quorate.wal.stripe.store.StoreCalls.rebuild;
 import static io.quorate.wal.stripe.store.StoreCalls.write;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.quorate.topology.NodeId;
 import io.quorate.wal.stripe.StripedObject;
@@ -193,6 +194,20 @@ class RebuildTest {
         assertThat(world.asked(Operation.BEGIN)).isEqualTo(begun + 1);
         world.stop(nodesOf(object).get(1));
         assertThat(read(world.client(), "a")).isEqualTo(content);
+    }
+
+    @Test
+    void progressCountsWhatIsLeftAndNotWhatAnEarlierRunWrote() throws IOException {
+        StripeWorld world = new StripeWorld(3, random);
+        StripedObject object = write(world.client(), "a", "raid5:2+1", content(random, 80_000));
+        write(world.client(), "b", "raid5:2+1", content(random, 80_000));
+        world.wipe(nodesOf(object).get(0));
+        long left = 2 * bytesOfSeat(object) - turn(world, world.turns()).bytes();
+        List<Progress> told = new ArrayList<>();
+        world.client().rebuild(new Rebuild.Plan(Set.of(), Set.of(), 0), told::add);
+        assertThat(told).hasSize(17).extracting(Progress::doneBytes).isSorted().doesNotHaveDuplicates();
+        assertThat(told).allSatisfy(now -> assertThat(now.totalBytes()).isCloseTo(left, withinPercentage(2)));
+        assertThat(told).last().isEqualTo(new Progress("b", left, left));
     }
 
     @Test
