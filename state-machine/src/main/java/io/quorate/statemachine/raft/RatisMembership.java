@@ -130,9 +130,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
             return Optional.of(new MembershipException(
                     "a shard has one witness at most; remove " + witness.get().id() + " first"));
         }
-        SnapshotInfo checkpoint = shard.state().checkpoints().getLatestSnapshot();
-        List<PeerId> lacking =
-                shard.witnesses().lacking(checkpoint == null ? 0 : checkpoint.getIndex(), senders::matchIndex);
+        List<PeerId> lacking = shard.witnesses().lacking(checkpointIndex(), senders::matchIndex);
         if (!view.mayAppend() || !lacking.isEmpty()) {
             return Optional.of(new MembershipException(
                     Fate.PASSING,
@@ -177,7 +175,20 @@ final class RatisMembership implements Membership, Candidacy.Elections {
     private CompletableFuture<Void> remove(RaftConfiguration now, PeerId peer, Duration timeout) {
         List<Peer> wanted = new ArrayList<>(view.peers());
         wanted.removeIf(member -> member.id().equals(peer));
+        List<PeerId> needing = shard.witnesses()
+                .needing(peer, Math.max(now.getLogEntryIndex(), checkpointIndex()), senders::matchIndex);
+        if (!needing.isEmpty()) {
+            return CompletableFuture.failedFuture(new MembershipException(
+                    Fate.PASSING,
+                    peer + " may have entries that neither the witness has nor " + needing
+                            + "; remove those first, or let them catch up"));
+        }
         return change(now, wanted, timeout);
+    }
+
+    private long checkpointIndex() {
+        SnapshotInfo checkpoint = shard.state().checkpoints().getLatestSnapshot();
+        return checkpoint == null ? 0 : checkpoint.getIndex();
     }
 
     private CompletableFuture<Void> change(RaftConfiguration now, List<Peer> wanted, Duration timeout) {

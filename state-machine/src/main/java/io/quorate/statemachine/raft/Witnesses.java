@@ -89,6 +89,19 @@ record Witnesses(RaftView view, UUID group, PeerCalls peers) {
     }
 
     /**
+     * On a leader: the voters for which one that has more must stay, since the witness may have been brought up past them on its account.
+     *
+     * @param index no witness was brought up past it: this leader's checkpoint, and at least its first entry
+     */
+    List<PeerId> needing(PeerId leaving, long index, ToLongFunction<PeerId> matched) {
+        List<PeerId> lacking = lacking(index, matched);
+        boolean isNeeded = view.peers().stream().anyMatch(peer -> peer.role() == Role.WITNESS)
+                && voters().stream().anyMatch(voter -> voter.id().equals(leaving))
+                && !lacking.contains(leaving);
+        return isNeeded ? lacking : List.of();
+    }
+
+    /**
      * On a leader; blocks. A member is asked, since Ratis forgets how far a follower is when its connection breaks. A witness that is one and lacks
      * a committed entry was not of the majority that committed it; a newcomer waits until all voters with data have it.
      *

@@ -13,6 +13,8 @@ import io.quorate.statemachine.logapp.LogQuery;
 import io.quorate.statemachine.node.AdminClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -31,7 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
-/** Three node processes with a key-value shard and a log shard on all of them. Logs stay in its directory. */
+/** Three node processes with a key-value shard and a log shard on all of them; the third may be their witness. Logs stay in its directory. */
 final class ChaosCluster implements AutoCloseable {
     static final int NODES = 3;
     static final ShardId KV = new ShardId("registers");
@@ -48,9 +50,13 @@ final class ChaosCluster implements AutoCloseable {
     private final NodeProcesses nodes;
     private final ClusterAdmin admin;
     private final AdminClient glances = new AdminClient(Optional.empty());
+    /** So many nodes hold data, from the first on. */
+    private final int voters;
+
     private Lsn slotCreated = Lsn.ZERO;
 
-    private ChaosCluster(NodeProcesses nodes) {
+    private ChaosCluster(NodeProcesses nodes, Role third) {
+        this.voters = third.holdsData() ? NODES : NODES - 1;
         this.nodes = nodes;
         this.admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, line -> {});
     }
@@ -58,24 +64,32 @@ final class ChaosCluster implements AutoCloseable {
     /** Starts the nodes and founds the shards. */
     static ChaosCluster start(Path directory, UnaryOperator<JavaProcessSpec> tuning)
             throws IOException, InterruptedException {
-        return start(ProcessCluster.open(directory, true), tuning);
+        return start(ProcessCluster.open(directory, true), Role.VOTER, tuning);
     }
 
     /** The same in a directory that was taken before. */
-    static ChaosCluster start(ProcessCluster processes, UnaryOperator<JavaProcessSpec> tuning)
+    static ChaosCluster start(ProcessCluster processes, Role third, UnaryOperator<JavaProcessSpec> tuning)
             throws IOException, InterruptedException {
-        ChaosCluster cluster = new ChaosCluster(new NodeProcesses(processes, NODES, JVM, SETTINGS, tuning));
+        ChaosCluster cluster = new ChaosCluster(new NodeProcesses(processes, NODES, JVM, SETTINGS, tuning), third);
         try {
             cluster.nodes.launchAll(NODES);
             cluster.admin.init(NODES);
-            cluster.admin.createShard(KV, "kv", List.of(), NODES);
-            cluster.admin.createShard(LOG, "log", List.of(), NODES);
+            cluster.found(KV, "kv");
+            cluster.found(LOG, "log");
             JsonNode slot = cluster.admin.changeSlot(LOG, SlotCommand.of(SlotCommand.Operation.CREATE, "reader"));
             cluster.slotCreated = new Lsn(slot.path("lsn").asLong());
             return cluster;
         } catch (IOException | InterruptedException | RuntimeException e) {
             cluster.close();
             throw e;
+        }
+    }
+
+    private void found(ShardId shard, String application) {
+        admin.createShard(
+                shard, application, voters == NODES ? List.of() : List.of(new NodeId("n1"), new NodeId("n2")), voters);
+        if (voters < NODES) {
+            admin.addPeer(shard, nodes.address(NODES), Role.WITNESS);
         }
     }
 
@@ -94,6 +108,11 @@ final class ChaosCluster implements AutoCloseable {
 
     List<String> addresses() {
         return nodes.addresses(NODES);
+    }
+
+    /** Of the nodes that hold data. */
+    List<String> voterAddresses() {
+        return nodes.addresses(voters);
     }
 
     List<Integer> ports() {
@@ -153,7 +172,7 @@ final class ChaosCluster implements AutoCloseable {
         return Awaitility.await("equal replicas of " + shard)
                 .atMost(PATIENCE)
                 .ignoreException(AdminException.class)
-                .until(() -> digests(shard), digests -> digests.size() == NODES && sameAtAll(digests))
+                .until(() -> digests(shard), digests -> digests.size() == voters && sameAtAll(digests))
                 .values()
                 .iterator()
                 .next();

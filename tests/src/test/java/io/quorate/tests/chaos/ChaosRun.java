@@ -2,6 +2,7 @@ package io.quorate.tests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.tests.history.HistoryReader;
@@ -9,6 +10,7 @@ import io.quorate.tests.history.HistoryRecorder;
 import io.quorate.tests.history.Operation;
 import io.quorate.tests.history.Outcome;
 import io.quorate.tests.history.RegisterAction;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.ReadConsistency;
 import java.io.IOException;
@@ -76,11 +78,18 @@ final class ChaosRun {
         return report;
     }
 
-    /** Does it all; fails if anything but the history is wrong. */
-    void run(Duration time) throws Exception {
+    /**
+     * Does it all; fails if anything but the history is wrong.
+     *
+     * @param third what the third node is in both shards
+     */
+    void run(Duration time, Role third) throws Exception {
         Path nodes = directory.resolve("nodes");
         WallClocks clocks = WallClocks.in(directory);
-        try (ChaosCluster cluster = ChaosCluster.start(nodes, spec -> NodeNetwork.inItsGroup(clocks.withClock(spec)));
+        try (ChaosCluster cluster = ChaosCluster.start(
+                        ProcessCluster.open(nodes, true),
+                        third,
+                        spec -> NodeNetwork.inItsGroup(clocks.withClock(spec)));
                 NodeWatch watch = NodeWatch.start(cluster, spans);
                 NodeNetwork network = NodeNetwork.create(cluster.ports());
                 HistoryRecorder recorder = HistoryRecorder.create(history())) {

@@ -10,6 +10,7 @@ import io.quorate.tests.history.HistoryReader;
 import io.quorate.tests.history.LinearizabilityChecker;
 import io.quorate.tests.history.Operation;
 import io.quorate.tests.history.Verdict;
+import io.quorate.topology.Role;
 import io.quorate.wal.log.ReadConsistency;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Clients of three node processes that are killed, stopped and cut off from one another, as drawn from a seed. The history of what the
@@ -33,11 +36,16 @@ class ChaosTest {
 
     private final long seed = Long.getLong("chaos.seed", new Random().nextLong());
 
-    @Test
-    void historyIsLinearizableAndNothingAcknowledgedIsLost() throws Exception {
+    @ParameterizedTest(name = "the third node is a {0}")
+    @EnumSource(names = {"VOTER", "WITNESS"})
+    void historyIsLinearizableAndNothingAcknowledgedIsLost(Role third) throws Exception {
         ChaosRun run = new ChaosRun(
-                "mixed", seed, List.of(FaultKind.values()), ReadConsistency.LINEARIZABLE, LEADER_AND_FOLLOWERS);
-        run.run(TIME);
+                third.holdsData() ? "mixed" : "witness",
+                seed,
+                List.of(FaultKind.values()),
+                ReadConsistency.LINEARIZABLE,
+                LEADER_AND_FOLLOWERS);
+        run.run(TIME, third);
         run.assertThatThereWasSomethingToCheck();
         if (TIME.compareTo(LONG_ENOUGH_FOR_ALL_FAULTS) >= 0) {
             run.assertThatEveryKindOfFaultHappened();
@@ -64,7 +72,7 @@ class ChaosTest {
                 List.of(FaultKind.PARTITION, FaultKind.ONE_WAY),
                 ReadConsistency.EVENTUAL,
                 LEADER_AND_FOLLOWERS);
-        run.run(CONTROL_TIME);
+        run.run(CONTROL_TIME, Role.VOTER);
         assertThat(check(run).verdict()).as("%s", run.history()).isEqualTo(Verdict.VIOLATION);
     }
 

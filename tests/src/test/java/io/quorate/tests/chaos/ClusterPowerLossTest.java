@@ -3,6 +3,7 @@ package io.quorate.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.topology.Role;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,12 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,7 +61,7 @@ class ClusterPowerLossTest {
     void acknowledgedEntriesSurviveThatAllNodesLosePower(String fileSystem) throws Exception {
         Report report = Report.begin("power-" + fileSystem, 0);
         try (PoweredCluster powered =
-                PoweredCluster.start(work, report.directory().resolve("nodes"), fileSystem)) {
+                PoweredCluster.start(work, report.directory().resolve("nodes"), fileSystem, Role.VOTER)) {
             for (int round = 0; round < ROUNDS; round++) {
                 boolean killFirst = round % 2 == 1;
                 LogClient.Answers late =
@@ -80,6 +83,28 @@ class ClusterPowerLossTest {
                         + late.acknowledged().size() + " answered after the cut began, of them lost: " + lost);
             }
             report.add(fileSystem + ", kept for a slot on every node: " + keptForSlot(powered));
+        }
+    }
+
+    /** One voter is down under load, and the other one stays down behind the loss of power: nothing but the witness' disk has the entries. */
+    @Test
+    void whatAWitnessAcknowledgedSurvivesALossOfPower() throws Exception {
+        Report report = Report.begin("power-witness", 0);
+        try (PoweredCluster powered =
+                PoweredCluster.start(work, report.directory().resolve("nodes"), "xfs", Role.WITNESS)) {
+            ChaosCluster cluster = powered.cluster();
+            cluster.nodes().kill(1);
+            for (int behind : List.of(1, 2)) {
+                losePowerUnderLoad(powered, "without " + behind, behind == 1, ENTRIES);
+                powered.restorePower();
+                cluster.nodes().restart(behind);
+                cluster.nodes().restart(ChaosCluster.NODES);
+                Awaitility.await("a voter leads").atMost(PATIENCE).until(() -> cluster.serves(ChaosCluster.LOG));
+                Map<Lsn, String> held = LogAudit.read(cluster, cluster.nodes().address(behind));
+                counted.forEach((entry, lsn) ->
+                        assertThat(held.get(lsn)).as("entry %s", lsn).isEqualTo(entry));
+                report.add(counted.size() + " acknowledged entries found on n" + behind + ", which was down");
+            }
         }
     }
 
@@ -116,7 +141,7 @@ class ClusterPowerLossTest {
     private boolean losesEntries(String fileSystem, String name, Path library, Report report) throws Exception {
         Path images = Files.createDirectories(work.resolve(name));
         try (PoweredCluster powered =
-                PoweredCluster.start(images, report.directory().resolve(name), fileSystem)) {
+                PoweredCluster.start(images, report.directory().resolve(name), fileSystem, Role.VOTER)) {
             powered.kill();
             powered.sync();
             Path unsynced = images.resolve("unsynced");

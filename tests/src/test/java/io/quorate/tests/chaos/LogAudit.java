@@ -31,7 +31,7 @@ final class LogAudit {
     /** Passes if every voter holds what it should, once replicas are equal; returns how many entries each of them holds. */
     static int assertSound(ChaosCluster cluster, LogClient.Answers answers) {
         int held = 0;
-        for (String address : cluster.addresses()) {
+        for (String address : cluster.voterAddresses()) {
             Findings findings = compare(read(cluster, address), answers);
             assertThat(findings.lost())
                     .as("acknowledged entries not found at %s", address)

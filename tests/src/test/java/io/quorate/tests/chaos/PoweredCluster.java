@@ -3,6 +3,7 @@ package io.quorate.tests.chaos;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
+import io.quorate.topology.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,14 +30,15 @@ final class PoweredCluster implements AutoCloseable {
      * @param images where the disks' content lies
      * @param nodes directory of the nodes; their logs stay in it
      */
-    static PoweredCluster start(Path images, Path nodes, String fileSystem) throws IOException, InterruptedException {
+    static PoweredCluster start(Path images, Path nodes, String fileSystem, Role third)
+            throws IOException, InterruptedException {
         PoweredCluster powered = new PoweredCluster(ProcessCluster.open(nodes, true), nodes);
         try {
             for (int node = 1; node <= ChaosCluster.NODES; node++) {
                 powered.disks.add(PowerDisk.create(
                         images.resolve("n" + node + "." + fileSystem), powered.dataOf(node), fileSystem));
             }
-            powered.cluster = ChaosCluster.start(powered.processes, UnaryOperator.identity());
+            powered.cluster = ChaosCluster.start(powered.processes, third, UnaryOperator.identity());
             return powered;
         } catch (IOException | InterruptedException | RuntimeException e) {
             powered.close();

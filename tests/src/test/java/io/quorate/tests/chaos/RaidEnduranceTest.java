@@ -23,8 +23,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,12 +33,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Files are striped over eight real processes for minutes, while two of these at a time are killed, with or without their disks, come back and
+ * Files are striped over eight real processes for minutes, while any two of these at a time are killed, with or without their disks, come back and
  * are given what they lack. Every file that was acknowledged is read byte for byte after each loss, and all at the end.
  */
 @Tag("chaos")
@@ -48,7 +47,7 @@ class RaidEnduranceTest {
     private static final Duration LENGTH = Duration.ofMinutes(Integer.getInteger("chaos.minutes", 10));
     private static final ShardId SHARD = new ShardId("files");
     private static final List<String> FORMS = List.of("raid6:4+2", "rs:3+2", "raid1:3");
-    private static final int VOTERS = 3;
+    private static final int VOTERS = 5;
     private static final int NODES = 8;
     private static final int MOST_FILES = 12;
 
@@ -98,8 +97,10 @@ class RaidEnduranceTest {
             for (int node = VOTERS + 1; node <= NODES; node++) {
                 admin.addNode(nodes.address(node));
             }
-            admin.createShard(
-                    SHARD, LogApplication.NAME, List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")), VOTERS);
+            List<NodeId> voters = IntStream.rangeClosed(1, VOTERS)
+                    .mapToObj(node -> new NodeId(NodeProcesses.name(node)))
+                    .toList();
+            admin.createShard(SHARD, LogApplication.NAME, voters, VOTERS);
             long end = System.nanoTime() + LENGTH.toNanos();
             while (System.nanoTime() - end < 0) {
                 round(nodes, admin, processes.directory());
@@ -115,12 +116,8 @@ class RaidEnduranceTest {
     }
 
     private void round(NodeProcesses nodes, ClusterAdmin admin, Path directory) throws Exception {
-        List<Integer> others = new ArrayList<>();
-        for (int node = VOTERS + 1; node <= NODES; node++) {
-            others.add(node);
-        }
-        Collections.shuffle(others, random);
-        List<Integer> lost = others.subList(0, 2);
+        List<Integer> lost =
+                random.ints(1, NODES + 1).distinct().limit(2).boxed().toList();
         CompletableFuture<Void> writing = CompletableFuture.runAsync(() -> {
             for (int i = 0; i < 3; i++) {
                 write(admin);
@@ -132,12 +129,13 @@ class RaidEnduranceTest {
         checkAll(admin);
         for (int node : lost) {
             boolean erased = random.nextBoolean();
-            if (erased) {
-                DurableFiles.deleteTree(directory.resolve(NodeProcesses.name(node) + "-data"));
+            if (erased) { // a voter keeps its log: to replace it is another test's matter
+                Path data = directory.resolve(NodeProcesses.name(node) + "-data");
+                DurableFiles.deleteTree(node > VOTERS ? data : data.resolve("chunks"));
             }
             nodes.restart(node);
             nodes.awaitListening(node);
-            if (erased) {
+            if (erased && node > VOTERS) {
                 admin.addNode(nodes.address(node));
             }
         }

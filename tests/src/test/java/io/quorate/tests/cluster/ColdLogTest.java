@@ -112,7 +112,7 @@ class ColdLogTest {
             createSlot("standby", standby.peer("n1").address());
             createSlot("archive", "archive:" + directory.resolve("archive") + " flush=1");
             append(AT_ONCE);
-            shipAll();
+            ship("standby", "archive");
             Lsn shipped = written.lastKey();
 
             List<Range> segments = sealTwoSegmentsAlikeOnAllMembers();
@@ -131,9 +131,22 @@ class ColdLogTest {
                     .doesNotContainKey(written.floorKey(segments.get(0).last()));
             assertThat(archive().orElseThrow().manifest().end())
                     .isLessThan(segments.get(0).last());
-            shipAll();
+            ship("standby", "archive");
             assertApplied(followed, shipped, written.lastKey());
             assertRestored(shipped, new Lsn(segments.get(1).last().value() - 100));
+            assertFreshStandbyFollows();
+        }
+    }
+
+    private void assertFreshStandbyFollows() {
+        Notes notes = new Notes();
+        try (InProcessCluster fresh = standby("fresh", notes)) {
+            createSlot("fresh", fresh.peer("n1").address());
+            ship("fresh");
+            Lsn begun = written.lastKey();
+            append(AT_ONCE);
+            ship("fresh");
+            assertApplied(notes, begun, written.lastKey());
         }
     }
 
@@ -170,9 +183,9 @@ class ColdLogTest {
     }
 
     /** Nothing is sent before or after. */
-    private void shipAll() {
+    private void ship(String... slots) {
         try (Shipping shipping = new Shipping(cluster.nodes)) {
-            for (String slot : List.of("standby", "archive")) {
+            for (String slot : slots) {
                 patiently(slot + " has all").until(() -> shipping.progress(cluster.shard, slot), now -> now.filter(
                                 sent -> sent.applied().compareTo(written.lastKey()) >= 0)
                         .isPresent());

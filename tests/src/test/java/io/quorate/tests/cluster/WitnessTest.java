@@ -218,6 +218,9 @@ class WitnessTest {
         cluster.stop("n4");
         writeUntilPurged("n1", "n2", "n3");
         cluster.start(WITNESS);
+        assertThatThrownBy(members()
+                        .remove(cluster.peer(cluster.awaitLeader(shard)).id(), PATIENCE)::join)
+                .hasMessageContainingAll("neither the witness has nor", "n4");
         cluster.stop("n3");
         writeUntilPurged("n1", "n2");
         cluster.stop("n1");
