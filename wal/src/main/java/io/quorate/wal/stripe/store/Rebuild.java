@@ -1,5 +1,8 @@
 package io.quorate.wal.stripe.store;
 
+import static java.util.stream.Collectors.partitioningBy;
+import static java.util.stream.Collectors.toSet;
+
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.stripe.Place;
@@ -13,9 +16,8 @@ import io.quorate.wal.stripe.store.Survey.Condition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +31,8 @@ import java.util.function.Consumer;
  * Writes lost chunks anew, object after object: makes them of the others, on a node that the shard's log has named for them before, and lets
  * that log say that they count from now on. Whoever began it later wins; one that was broken off goes on where it was.
  *
- * <p>Chunks that are there and only have to move count where they are until then. They come last, so that they begin with neither time nor a node of
- * those that are missing.
+ * <p>Objects that may lose the fewest further nodes come first. Chunks that are there and only have to move count where they are until then. They
+ * come last, and take neither time nor a node from those that are missing.
  */
 public final class Rebuild {
     private static final int MOST_ATTEMPTS = 10;
@@ -41,7 +43,7 @@ public final class Rebuild {
     private final Plan plan;
     private final Consumer<Progress> progress;
     private final Pace pace;
-    private final Bookmark bookmark;
+    private final Bookmarks bookmarks;
     private final List<String> left = new ArrayList<>();
     /** Nodes that did not take chunks in this run, and why. */
     private final Map<NodeId, String> unfit = new TreeMap<>();
@@ -89,25 +91,8 @@ public final class Rebuild {
         }
     }
 
-    /**
-     * What a run was writing when it was told to stop, for the next one: a node that is asked how far it is reads all that it has. Should it
-     * lose some of that meanwhile, the file is not finished, as within one run.
-     */
-    static final class Bookmark {
-        private final Map<Map<Integer, Place>, ChunkTargets> last = new HashMap<>();
-
-        private void put(Map<Integer, Place> places, ChunkTargets targets) {
-            last.clear();
-            last.put(places, targets);
-        }
-
-        private Optional<ChunkTargets> take(Map<Integer, Place> places) {
-            return Optional.ofNullable(last.remove(places));
-        }
-    }
-
-    Rebuild(ObjectLog log, ChunkNodes nodes, Plan plan, Consumer<Progress> progress, Bookmark bookmark) {
-        this.bookmark = bookmark;
+    Rebuild(ObjectLog log, ChunkNodes nodes, Plan plan, Consumer<Progress> progress, Bookmarks bookmarks) {
+        this.bookmarks = bookmarks;
         this.log = log;
         this.nodes = nodes;
         this.plan = plan;
@@ -118,33 +103,43 @@ public final class Rebuild {
     /** @param stop asked between stripes */
     Report run(Survey survey, BooleanSupplier stop) throws IOException {
         NodeChoice choice = new NodeChoice(survey, nodes::zone, Set.of(ChunkUse.NORMAL, ChunkUse.SPARE));
-        Map<StripedObject, Set<Integer>> missing = new LinkedHashMap<>();
-        Map<StripedObject, Set<Integer>> moving = new LinkedHashMap<>();
+        List<Task> tasks = new ArrayList<>();
         for (StripedObject object : survey.objects().published()) {
-            for (int seat : lostSeats(survey, object, choice)) {
-                (survey.condition(object, seat) == Condition.HELD ? moving : missing)
-                        .computeIfAbsent(object, first -> new HashSet<>())
-                        .add(seat);
-                waitingBytes += object.form().seatBytes(object.length());
+            Map<Boolean, Set<Integer>> held = lostSeats(survey, object, choice).stream()
+                    .collect(partitioningBy(seat -> survey.condition(object, seat) == Condition.HELD, toSet()));
+            tasks.add(new Task(object, held.get(false), false, held.get(true)));
+            tasks.add(new Task(object, held.get(true), true, Set.of()));
+        }
+        tasks.removeIf(task -> task.seats.isEmpty() || bookmarks.isOthers(task.object));
+        tasks.sort(Comparator.comparing(Task::moves).thenComparingInt(task -> margin(survey, task.object)));
+        waitingBytes = tasks.stream().mapToLong(Task::bytes).sum();
+        for (Task task : tasks) {
+            waitingBytes -= task.bytes();
+            try {
+                rebuild(task, choice, stop);
+            } catch (RefusedException | UnreadableException e) {
+                left.add(task.object.name() + ": " + e.getMessage());
             }
         }
-        rebuildAll(missing, "has lost", choice, stop);
-        rebuildAll(moving, "is to give up", choice, stop);
         return new Report(rebuilt, doneBytes, left);
     }
 
-    /** @param why what a node has to do with these chunks, for messages */
-    private void rebuildAll(Map<StripedObject, Set<Integer>> lost, String why, NodeChoice choice, BooleanSupplier stop)
-            throws IOException {
-        for (Map.Entry<StripedObject, Set<Integer>> entry : lost.entrySet()) {
-            StripedObject object = entry.getKey();
-            waitingBytes -= entry.getValue().size() * object.form().seatBytes(object.length());
-            try {
-                rebuild(object, entry.getValue(), why, choice, stop);
-            } catch (RefusedException | UnreadableException e) {
-                left.add(object.name() + ": " + e.getMessage());
-            }
+    /**
+     * Seats of an object to be written anew.
+     *
+     * @param moves whether their chunks are there
+     * @param yielding other seats, whose chunks are there: they give up a node that they began to move to, if no other is left
+     */
+    private record Task(StripedObject object, Set<Integer> seats, boolean moves, Set<Integer> yielding) {
+        long bytes() {
+            return seats.size() * object.form().seatBytes(object.length());
         }
+    }
+
+    /** How many more nodes an object may lose, whichever they are. */
+    private static int margin(Survey survey, StripedObject object) {
+        int absent = object.seats().size() - survey.count(object, Condition.HELD);
+        return object.form().redundancy().failuresSurvived() - absent;
     }
 
     private boolean isToLeave(Survey survey, NodeId node) {
@@ -183,16 +178,14 @@ public final class Rebuild {
      * Tries other nodes where one does not take its chunks, as long as there are any. Somebody else may do the same just now: who comes second
      * helps, or finds it done.
      */
-    private void rebuild(StripedObject object, Set<Integer> lost, String why, NodeChoice choice, BooleanSupplier stop)
-            throws IOException {
+    private void rebuild(Task task, NodeChoice choice, BooleanSupplier stop) throws IOException {
+        StripedObject object = task.object;
         for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
             if (stop.getAsBoolean()) {
                 return;
             }
-            StripedObject now = log.find(object.name())
-                    .filter(known -> known.version().equals(object.version()))
-                    .orElseThrow(() -> new RefusedException("it was removed or replaced meanwhile"));
-            Set<Integer> missing = new TreeSet<>(lost);
+            StripedObject now = current(object);
+            Set<Integer> missing = new TreeSet<>(task.seats);
             missing.removeIf(seat -> !now.seats()
                     .get(seat)
                     .place()
@@ -201,18 +194,35 @@ public final class Rebuild {
                 return;
             }
             Map<Integer, Place> places = places(now, missing, choice);
-            if (places.isEmpty()) {
+            if (!places.isEmpty()) {
+                write(now, missing, places, stop);
+            } else if (!endAMove(task, now)) {
                 missing.forEach(seat -> left.add(object.name() + ": no node is left for the chunks that "
-                        + object.seats().get(seat).place().node() + " " + why + "; "
+                        + object.seats().get(seat).place().node() + (task.moves ? " is to give up; " : " has lost; ")
                         + object.form().redundancy() + " needs "
                         + object.seats().size()
                         + " nodes that take chunks, each for one of a stripe" + (unfit.isEmpty() ? "" : "; " + unfit)
                         + choice.textOfSetAside()));
                 return;
             }
-            write(now, missing, places, stop);
         }
         left.add(object.name() + ": others move its chunks all the time");
+    }
+
+    private StripedObject current(StripedObject object) throws IOException {
+        return log.find(object.name())
+                .filter(known -> known.version().equals(object.version()))
+                .orElseThrow(() -> new RefusedException("it was removed or replaced meanwhile"));
+    }
+
+    /** @return whether there was one */
+    private boolean endAMove(Task task, StripedObject now) throws IOException {
+        for (int seat : task.yielding) {
+            if (now.seats().get(seat).next().isPresent()) {
+                return settle(now, seat, task.object.seats().get(seat).place().epoch());
+            }
+        }
+        return false;
     }
 
     private Map<Integer, Place> places(StripedObject object, Set<Integer> missing, NodeChoice choice)
@@ -275,15 +285,22 @@ public final class Rebuild {
             throws IOException {
         StripeSource source = new StripeSource(log.group(), nodes, object);
         lost.forEach(source::avoid);
-        ChunkTargets targets = bookmark.take(places)
+        ChunkTargets targets = bookmarks
+                .take(places)
                 .orElseGet(() -> new ChunkTargets(log.group(), nodes, object, places, object.stripes()));
         StripesAhead ahead = new StripesAhead(source, targets.firstMissing(), plan.gentle ? 1 : StripesAhead.MOST);
         for (long stripe = targets.firstMissing(); stripe < object.stripes() && targets.left() > 0; stripe++) {
             if (stop.getAsBoolean()) {
-                bookmark.put(places, targets);
+                bookmarks.put(places, targets);
                 return;
             }
-            Stripe whole = ahead.take();
+            Stripe whole;
+            try {
+                whole = ahead.take();
+            } catch (UnreadableException e) {
+                bookmarks.put(places, targets);
+                throw e;
+            }
             whole.complete();
             long written = targets.write(whole, stripe, object.form().seats(object.version(), stripe));
             if (plan.gentle) { // or nodes would work while this one rests
@@ -298,7 +315,10 @@ public final class Rebuild {
         for (int seat : targets.finish(object.stripes())) {
             rebuilt += settle(object, seat, places.get(seat).epoch()) ? 1 : 0;
         }
-        unfit.putAll(targets.failures());
+        if (!targets.failures().isEmpty()) {
+            current(object); // or its chunks were collected, and nothing is wrong with these nodes
+            unfit.putAll(targets.failures());
+        }
     }
 
     /** @return false if somebody else removed or moved it meanwhile, which the next attempt sees */

@@ -1,5 +1,6 @@
 package io.quorate.wal.stripe.store;
 
+import io.quorate.topology.NodeId;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.stripe.StripedObject;
@@ -173,15 +174,15 @@ public final class Scrub {
         StripedObject object = source.object();
         int seat = object.form().seats(object.version(), number).get(chunk);
         ChunkFile file = ChunkFile.of(log.group(), object, seat);
+        NodeId node = object.seats().get(seat).place().node();
         try {
-            nodes.call(
-                            object.seats().get(seat).place().node(),
-                            ChunkRequest.of(Operation.REPAIR, file, stripe.frame(file, number, chunk)))
+            nodes.call(node, ChunkRequest.of(Operation.REPAIR, file, stripe.frame(file, number, chunk)))
                     .join();
             repaired++;
         } catch (CompletionException e) {
             find(object.name() + ", stripe " + number + ": chunk " + chunk + " could not be repaired: "
-                    + StripeSource.asChunkException(e).getMessage());
+                    + StripeSource.asChunkException(e).getMessage() + "; if that lasts, 'quorate nodes chunks " + node
+                    + " none' empties the node");
         }
     }
 }

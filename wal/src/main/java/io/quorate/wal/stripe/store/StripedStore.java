@@ -113,7 +113,7 @@ public final class StripedStore {
 
     /** The same for who has looked just now. */
     public Rebuild.Report rebuild(Survey survey, Rebuild.Plan plan, Consumer<Progress> progress) throws IOException {
-        return new Rebuild(log, nodes, plan, progress, new Rebuild.Bookmark()).run(survey, () -> false);
+        return new Rebuild(log, nodes, plan, progress, new Bookmarks()).run(survey, () -> false);
     }
 
     /**

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 public final class Turns {
     private final ObjectLog log;
     private final ChunkNodes nodes;
-    private final Rebuild.Bookmark bookmark = new Rebuild.Bookmark();
+    private final Bookmarks bookmarks = new Bookmarks();
     private final Scrub scrub;
 
     /** @param scrubbedBytesPerSecond to read at most; 0 for no limit */
@@ -23,12 +23,13 @@ public final class Turns {
     }
 
     /**
-     * Writes lost chunks anew, until all are or the turn is over.
+     * Writes lost chunks anew, until all are or the turn is over. An object that somebody else is at is left to them while they get on.
      *
      * @return what this turn did
      */
     public Rebuild.Report rebuild(Survey survey, Rebuild.Plan plan, BooleanSupplier over) throws IOException {
-        return new Rebuild(log, nodes, plan, progress -> {}, bookmark).run(survey, over);
+        bookmarks.look(survey);
+        return new Rebuild(log, nodes, plan, progress -> {}, bookmarks).run(survey, over);
     }
 
     /**
