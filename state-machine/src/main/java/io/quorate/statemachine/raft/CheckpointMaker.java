@@ -46,7 +46,8 @@ final class CheckpointMaker {
                 throw new IOException("a snapshot takes the place of the checkpoints just now; try again");
             }
             long covered = bytesSince.get();
-            if (store.position().index() < 0) {
+            long applied = store.position().index();
+            if (applied < 0) {
                 return store.position();
             }
             Path staging = storage.prepareStaging();
@@ -56,7 +57,8 @@ final class CheckpointMaker {
             if (position.index() >= 0) { // that of a witness stays behind its state
                 storage.publish(staging, position);
             }
-            bytesSince.addAndGet(-covered);
+            bytesSince.addAndGet(
+                    (position.index() < applied ? 1 : 0) - covered); // so that a witness tries again, if idle
             journal.published(need);
             return position;
         }

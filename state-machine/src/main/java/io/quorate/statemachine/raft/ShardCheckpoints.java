@@ -10,9 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Makes checkpoints of one shard's replica, and lets the Raft log behind them go. */
 final class ShardCheckpoints {
+    private static final Logger log = LoggerFactory.getLogger(ShardCheckpoints.class);
+
     /** For Ratis to look at its log. */
     static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -48,7 +52,11 @@ final class ShardCheckpoints {
                         .heldByVoters(
                                 state.appliedIndex().value(),
                                 shard.node().executors().workers())
-                        .thenAccept(held -> held.ifPresent(state::heldByVoters))
+                        .thenAccept(held -> held.ifPresentOrElse(
+                                state::heldByVoters,
+                                () -> log.warn(
+                                        "[{}] this witness keeps all of its log for a voter that does not answer; start that, or remove it ('quorate peers remove'), before this disk is full",
+                                        shard.descriptor().shard())))
                 : CompletableFuture.completedFuture(null);
     }
 

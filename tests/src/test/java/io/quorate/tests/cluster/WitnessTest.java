@@ -208,6 +208,18 @@ class WitnessTest {
         assertWitnessHasNoState();
     }
 
+    @Test
+    void theLogThatWasKeptForAVoterGoesOnceThatIsBackThoughNothingIsWritten() {
+        found(2);
+        addWitness();
+        cluster.stop("n2");
+        long lacking = writeUntilPurged("n1");
+        writeUntilPurged("n1");
+        replica(WITNESS).checkpoint(PATIENCE).join();
+        cluster.start("n2");
+        await().atMost(PATIENCE).until(() -> first(WITNESS) > lacking);
+    }
+
     /** The witness cannot commit, since n4 lacks more than its log has. */
     @Test
     @Tag("chaos")
