@@ -47,9 +47,11 @@ final class Bookmarks {
         sizes = now;
     }
 
-    /** Whether somebody else has written on at an object between the last two looks: it is left to them, and to their rate. */
-    boolean isOthers(StripedObject object) {
-        return object.seats().stream().flatMap(seat -> seat.next().stream()).anyMatch(growing::contains);
+    /** Whether somebody else has written on at one of some seats between the last two looks: they are left to them, and to their rate. */
+    boolean areOthers(StripedObject object, Set<Integer> seats) {
+        return seats.stream()
+                .flatMap(seat -> object.seats().get(seat).next().stream())
+                .anyMatch(growing::contains);
     }
 
     void put(Map<Integer, Place> places, ChunkTargets targets) {

@@ -107,16 +107,16 @@ public final class Rebuild {
         for (StripedObject object : survey.objects().published()) {
             Map<Boolean, Set<Integer>> held = lostSeats(survey, object, choice).stream()
                     .collect(partitioningBy(seat -> survey.condition(object, seat) == Condition.HELD, toSet()));
-            tasks.add(new Task(object, held.get(false), false, held.get(true)));
-            tasks.add(new Task(object, held.get(true), true, Set.of()));
+            tasks.add(new Task(object, held.get(false), false));
+            tasks.add(new Task(object, held.get(true), true));
         }
-        tasks.removeIf(task -> task.seats.isEmpty() || bookmarks.isOthers(task.object));
+        tasks.removeIf(task -> task.seats.isEmpty() || bookmarks.areOthers(task.object, task.seats));
         tasks.sort(Comparator.comparing(Task::moves).thenComparingInt(task -> margin(survey, task.object)));
         waitingBytes = tasks.stream().mapToLong(Task::bytes).sum();
         for (Task task : tasks) {
             waitingBytes -= task.bytes();
             try {
-                rebuild(task, choice, stop);
+                rebuild(task, survey, choice, stop);
             } catch (RefusedException | UnreadableException e) {
                 left.add(task.object.name() + ": " + e.getMessage());
             }
@@ -128,18 +128,18 @@ public final class Rebuild {
      * Seats of an object to be written anew.
      *
      * @param moves whether their chunks are there
-     * @param yielding other seats, whose chunks are there: they give up a node that they began to move to, if no other is left
      */
-    private record Task(StripedObject object, Set<Integer> seats, boolean moves, Set<Integer> yielding) {
+    private record Task(StripedObject object, Set<Integer> seats, boolean moves) {
         long bytes() {
             return seats.size() * object.form().seatBytes(object.length());
         }
     }
 
-    /** How many more nodes an object may lose, whichever they are. */
+    /** How many more nodes an object may lose, whichever they are; the most there is if it has lost too many, and likely cannot be read. */
     private static int margin(Survey survey, StripedObject object) {
         int absent = object.seats().size() - survey.count(object, Condition.HELD);
-        return object.form().redundancy().failuresSurvived() - absent;
+        int margin = object.form().redundancy().failuresSurvived() - absent;
+        return margin < 0 ? Integer.MAX_VALUE : margin;
     }
 
     private boolean isToLeave(Survey survey, NodeId node) {
@@ -178,7 +178,7 @@ public final class Rebuild {
      * Tries other nodes where one does not take its chunks, as long as there are any. Somebody else may do the same just now: who comes second
      * helps, or finds it done.
      */
-    private void rebuild(Task task, NodeChoice choice, BooleanSupplier stop) throws IOException {
+    private void rebuild(Task task, Survey survey, NodeChoice choice, BooleanSupplier stop) throws IOException {
         StripedObject object = task.object;
         for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
             if (stop.getAsBoolean()) {
@@ -196,7 +196,7 @@ public final class Rebuild {
             Map<Integer, Place> places = places(now, missing, choice);
             if (!places.isEmpty()) {
                 write(now, missing, places, stop);
-            } else if (!endAMove(task, now)) {
+            } else if (task.moves || !endAMove(survey, object, now)) {
                 missing.forEach(seat -> left.add(object.name() + ": no node is left for the chunks that "
                         + object.seats().get(seat).place().node() + (task.moves ? " is to give up; " : " has lost; ")
                         + object.form().redundancy() + " needs "
@@ -215,11 +215,11 @@ public final class Rebuild {
                 .orElseThrow(() -> new RefusedException("it was removed or replaced meanwhile"));
     }
 
-    /** @return whether there was one */
-    private boolean endAMove(Task task, StripedObject now) throws IOException {
-        for (int seat : task.yielding) {
-            if (now.seats().get(seat).next().isPresent()) {
-                return settle(now, seat, task.object.seats().get(seat).place().epoch());
+    /** Has chunks that are there give up the node that they began to move to; false if there are none. */
+    private boolean endAMove(Survey survey, StripedObject surveyed, StripedObject now) throws IOException {
+        for (int seat = 0; seat < now.seats().size(); seat++) {
+            if (now.seats().get(seat).next().isPresent() && survey.condition(surveyed, seat) == Condition.HELD) {
+                return settle(now, seat, surveyed.seats().get(seat).place().epoch());
             }
         }
         return false;

@@ -23,7 +23,7 @@ public final class Turns {
     }
 
     /**
-     * Writes lost chunks anew, until all are or the turn is over. An object that somebody else is at is left to them while they get on.
+     * Writes lost chunks anew, until all are or the turn is over. What somebody else is at is left to them while they get on.
      *
      * @return what this turn did
      */

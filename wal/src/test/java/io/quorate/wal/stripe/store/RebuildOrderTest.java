@@ -44,6 +44,27 @@ class RebuildOrderTest {
     }
 
     @Test
+    void whatHasLostTooManyComesLast() throws IOException {
+        StripeWorld world = new StripeWorld(4, random);
+        write(world.client(), "a", "raid5:3+1", content);
+        List<NodeId> nodes = nodesOf(write(world.client(), "b", "raid6:2+2", content));
+        nodes.subList(0, 2).forEach(world::wipe);
+        Rebuild.Report first = turn(world, world.turns(), 2);
+        assertThat(first.bytes()).isPositive();
+        assertThat(first.left()).isEmpty();
+    }
+
+    @Test
+    void aLossIsRebuiltWhileSomebodyElseMovesOtherChunksOfTheFile() throws IOException {
+        StripeWorld world = new StripeWorld(4, random);
+        List<NodeId> nodes = nodesOf(write(world.client(), "a", RAID5, content));
+        world.setAside(nodes.get(0), ChunkUse.NONE);
+        turn(world, world.turns(), 3);
+        world.wipe(nodes.get(1));
+        assertThat(turn(world, world.turns(), 100).seats()).isOne();
+    }
+
+    @Test
     void aMoveThatHasBegunGivesUpTheNodeThatLostChunksNeed() throws IOException {
         StripeWorld world = new StripeWorld(4, random);
         List<NodeId> nodes = nodesOf(write(world.client(), "a", RAID5, content));
