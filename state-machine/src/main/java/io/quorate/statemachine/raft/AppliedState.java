@@ -28,6 +28,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,6 +100,12 @@ final class AppliedState {
     /** Whether it applies nothing, and only notes how far the log is committed. */
     boolean isWitness() {
         return stores instanceof WitnessStore.Factory;
+    }
+
+    /** Of the last entry in the newest checkpoint; 0 if there is none. */
+    long checkpointIndex() {
+        SnapshotInfo checkpoint = checkpoints().getLatestSnapshot();
+        return checkpoint == null ? 0 : checkpoint.getIndex();
     }
 
     /** On a witness: as {@link WitnessStore.Factory#heldByVoters}. */

@@ -57,8 +57,8 @@ final class CheckpointMaker {
             if (position.index() >= 0) { // that of a witness stays behind its state
                 storage.publish(staging, position);
             }
-            bytesSince.addAndGet(
-                    (position.index() < applied ? 1 : 0) - covered); // so that a witness tries again, if idle
+            long stillDue = position.index() < applied ? 1 : 0; // a witness tries again, also where nothing is written
+            bytesSince.addAndGet(stillDue - covered);
             journal.published(need);
             return position;
         }

@@ -29,7 +29,6 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,7 +129,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
             return Optional.of(new MembershipException(
                     "a shard has one witness at most; remove " + witness.get().id() + " first"));
         }
-        List<PeerId> lacking = shard.witnesses().lacking(checkpointIndex(), senders::matchIndex);
+        List<PeerId> lacking = shard.witnesses().lacking(shard.state().checkpointIndex(), senders::matchIndex);
         if (!view.mayAppend() || !lacking.isEmpty()) {
             return Optional.of(new MembershipException(
                     Fate.PASSING,
@@ -175,20 +174,18 @@ final class RatisMembership implements Membership, Candidacy.Elections {
     private CompletableFuture<Void> remove(RaftConfiguration now, PeerId peer, Duration timeout) {
         List<Peer> wanted = new ArrayList<>(view.peers());
         wanted.removeIf(member -> member.id().equals(peer));
-        List<PeerId> needing = shard.witnesses()
-                .needing(peer, Math.max(now.getLogEntryIndex(), checkpointIndex()), senders::matchIndex);
-        if (!needing.isEmpty()) {
-            return CompletableFuture.failedFuture(new MembershipException(
-                    Fate.PASSING,
-                    peer + " may have entries that neither the witness has nor " + needing
-                            + "; remove those first, or let them catch up"));
-        }
-        return change(now, wanted, timeout);
-    }
-
-    private long checkpointIndex() {
-        SnapshotInfo checkpoint = shard.state().checkpoints().getLatestSnapshot();
-        return checkpoint == null ? 0 : checkpoint.getIndex();
+        return shard.witnesses()
+                .needing(
+                        peer,
+                        Math.max(now.getLogEntryIndex(), shard.state().checkpointIndex()),
+                        senders::matchIndex,
+                        after)
+                .thenCompose(needing -> needing.isEmpty()
+                        ? change(now, wanted, timeout)
+                        : CompletableFuture.failedFuture(new MembershipException(
+                                Fate.PASSING,
+                                peer + " may have entries that neither the witness has nor " + needing
+                                        + "; remove those first, or let them catch up")));
     }
 
     private CompletableFuture<Void> change(RaftConfiguration now, List<Peer> wanted, Duration timeout) {

@@ -52,11 +52,7 @@ final class ShardCheckpoints {
                         .heldByVoters(
                                 state.appliedIndex().value(),
                                 shard.node().executors().workers())
-                        .thenAccept(held -> held.ifPresentOrElse(
-                                state::heldByVoters,
-                                () -> log.warn(
-                                        "[{}] this witness keeps all of its log for a voter that does not answer; start that, or remove it ('quorate peers remove'), before this disk is full",
-                                        shard.descriptor().shard())))
+                        .thenAccept(held -> held.ifPresent(state::heldByVoters))
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -72,7 +68,17 @@ final class ShardCheckpoints {
     private Position makeNow() {
         try {
             long began = System.nanoTime();
+            long before = shard.state().checkpointIndex();
             Position position = machine.checkpoint();
+            if (shard.state().isWitness()
+                    && position.index() <= before
+                    && shard.state().bytesSinceCheckpoint() > 0) {
+                log.warn(
+                        "[{}] this witness keeps its log from entry {} on for a voter that is behind or does not answer;"
+                                + " start that, or remove it ('quorate peers remove'), before this disk is full",
+                        shard.descriptor().shard(),
+                        position.index() + 1);
+            }
             shard.metrics().checkpointed(System.nanoTime() - began);
             return position;
         } catch (IOException e) {

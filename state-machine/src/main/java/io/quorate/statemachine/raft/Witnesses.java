@@ -4,6 +4,7 @@ import io.quorate.statemachine.raft.PeerCalls.LogState;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -89,16 +90,23 @@ record Witnesses(RaftView view, UUID group, PeerCalls peers) {
     }
 
     /**
-     * On a leader: the voters for which one that has more must stay, since the witness may have been brought up past them on its account.
+     * On a leader: the voters for which one that has more must stay, since the witness may have been brought up past them on its account. One
+     * that is not known to have more is asked, and may go if it is silent.
      *
      * @param index no witness was brought up past it: this leader's checkpoint, and at least its first entry
      */
-    List<PeerId> needing(PeerId leaving, long index, ToLongFunction<PeerId> matched) {
-        List<PeerId> lacking = lacking(index, matched);
-        boolean isNeeded = view.peers().stream().anyMatch(peer -> peer.role() == Role.WITNESS)
-                && voters().stream().anyMatch(voter -> voter.id().equals(leaving))
-                && !lacking.contains(leaving);
-        return isNeeded ? lacking : List.of();
+    CompletableFuture<List<PeerId>> needing(
+            PeerId leaving, long index, ToLongFunction<PeerId> matched, Executor worker) {
+        Optional<Peer> voter =
+                voters().stream().filter(peer -> peer.id().equals(leaving)).findAny();
+        if (voter.isEmpty() || view.peers().stream().noneMatch(peer -> peer.role() == Role.WITNESS)) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        List<PeerId> lacking = new ArrayList<>(lacking(index, matched));
+        if (!lacking.remove(leaving) || lacking.isEmpty()) {
+            return CompletableFuture.completedFuture(lacking);
+        }
+        return ask(voter.get(), -1).thenApplyAsync(state -> state.isPresent() ? lacking : List.of(), worker);
     }
 
     /**

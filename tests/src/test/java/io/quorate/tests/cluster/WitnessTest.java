@@ -240,6 +240,12 @@ class WitnessTest {
         cluster.start("n3");
         cluster.start("n4");
         assertAllIsOn("n3");
+        for (String gone : List.of("n1", "n2")) {
+            await().atMost(PATIENCE).ignoreExceptions().until(() -> members()
+                    .remove(cluster.peer(gone).id(), PATIENCE)
+                    .thenApply(out -> true)
+                    .join());
+        }
     }
 
     /** Whoever comes back has no time to catch up before the next one goes, but for what a commit needs. */
