@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ class BenchRunTest {
     }
 
     @Test
+    @Tag("chaos")
     void shippingToAStandbyIsMeasured() throws Exception {
         List<String> little =
                 List.of("--entries", "2000", "--rounds", "2", "--duration", "1s", "--heap", "256m", QUICK);
@@ -94,6 +96,17 @@ class BenchRunTest {
                         round.path("restoreSeconds").asDouble())
                 .isPositive());
         assertThat(report.path("entriesPerSecond").asDouble()).isPositive();
+        assertThatNothingIsLeftBut();
+    }
+
+    @Test
+    @Tag("chaos")
+    void stripesAreMeasured() throws Exception {
+        List<String> little = List.of(
+                "--file-mib", "4", "--rounds", "1", "--warmup", "0s", "--duration", "1s", "--heap", "256m", QUICK);
+        JsonNode report = json(run(little, "bench", "raid", "--redundancy", "raid1:3", "--json")
+                .out());
+        assertThat(report.path("appendsBeside")).singleElement().matches(rate -> rate.asDouble() > 0);
         assertThatNothingIsLeftBut();
     }
 
@@ -132,6 +145,7 @@ class BenchRunTest {
     }
 
     @Test
+    @Tag("chaos")
     void anOpenLoopAppendsAtItsRateAndEachNodeKeepsTheEntriesForASlot() throws Exception {
         CommandRun run =
                 run(SHORT, "bench append --json --clients 100 --mode open --rate 200 --slot --keep".split(" "));
@@ -154,6 +168,7 @@ class BenchRunTest {
     }
 
     @Test
+    @Tag("chaos")
     void aLeaderThatIsKilledOrStoppedOrHandsOverShowsAGap() throws Exception {
         for (String disturbance : List.of("kill", "stop", "transfer")) {
             CommandRun run = run(
