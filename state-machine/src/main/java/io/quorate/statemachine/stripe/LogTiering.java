@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +34,8 @@ import org.slf4j.LoggerFactory;
  */
 final class LogTiering {
     private static final Logger log = LoggerFactory.getLogger(LogTiering.class);
-    /** In one run, so that a rebuild does not wait for long. */
-    private static final int MOST_SEGMENTS = 8;
+    /** While more wait there is no limit: or a shard that is written faster than that would fill the disks with copies. */
+    private static final int MOST_WAITING = 4;
 
     private final HostedShard shard;
     private final StripedStore store;
@@ -46,8 +47,12 @@ final class LogTiering {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /** Does what there is to do now, for as long as this node leads. */
-    void run() throws IOException {
+    /**
+     * Does what there is to do now.
+     *
+     * @param over asked between segments
+     */
+    void run(BooleanSupplier over) throws IOException {
         Listing objects = shard.objects();
         Optional<Lsn> needed = shard.slots().stream()
                 .map(SlotStatus::slot)
@@ -65,15 +70,10 @@ final class LogTiering {
         if (objects.tiering().isPresent() && needed.isPresent()) {
             Set<String> there =
                     objects.published().stream().map(StripedObject::name).collect(Collectors.toSet());
-            int moved = 0;
-            for (Range segment : cold(objects.tiering().get(), needed.get())) {
-                String name = new ColdSegment(segment.first(), segment.last()).name();
-                if (!there.contains(name)
-                        && moved < MOST_SEGMENTS
-                        && shard.status().leads()) {
-                    move(segment, name, objects.tiering().get());
-                    moved++;
-                }
+            List<Range> waiting = cold(objects.tiering().get(), needed.get());
+            waiting.removeIf(segment -> there.contains(name(segment)));
+            for (int i = 0; i < waiting.size() && !over.getAsBoolean(); i++) {
+                move(waiting.get(i), objects.tiering().get(), waiting.size() - i > MOST_WAITING);
             }
         }
     }
@@ -93,8 +93,13 @@ final class LogTiering {
         return cold;
     }
 
-    private void move(Range segment, String name, TierPolicy policy) throws IOException {
-        NewObject object = new NewObject(name, policy.form(), Optional.empty(), true, bytesPerSecond);
+    private static String name(Range segment) {
+        return new ColdSegment(segment.first(), segment.last()).name();
+    }
+
+    private void move(Range segment, TierPolicy policy, boolean urgent) throws IOException {
+        String name = name(segment);
+        NewObject object = new NewObject(name, policy.form(), Optional.empty(), true, urgent ? 0 : bytesPerSecond);
         try (BlockFile file = shard.shipping().open(segment)) {
             SealedSegment.open(file, Path.of(name), segment.first())
                     .check(); // or all would let go of intact copies for a damaged one

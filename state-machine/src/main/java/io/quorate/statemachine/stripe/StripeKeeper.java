@@ -49,6 +49,9 @@ public final class StripeKeeper implements AutoCloseable {
     /** Of one rebuild or scrub, so that other shards have their turn; it goes on where it was. */
     private static final Duration TURN = Duration.ofMinutes(5);
 
+    /** Of moving log, so that a rebuild does not wait for long. */
+    private static final Duration TIERING_TURN = Duration.ofSeconds(30);
+
     /** After log could not be moved. */
     private static final Duration REST = Duration.ofMinutes(1);
 
@@ -196,7 +199,7 @@ public final class StripeKeeper implements AutoCloseable {
 
     private void tier(HostedShard shard, StripedStore store) throws IOException {
         restsUntil.put(shard.descriptor().groupId(), clockNanos.getAsLong() + REST.toNanos());
-        new LogTiering(shard, store, BYTES_PER_SECOND).run();
+        new LogTiering(shard, store, BYTES_PER_SECOND).run(endOfTurn(shard, TIERING_TURN));
         restsUntil.remove(shard.descriptor().groupId());
     }
 
@@ -205,7 +208,7 @@ public final class StripeKeeper implements AutoCloseable {
         Kept own = kept(shard);
         own.metrics.surveyed(survey);
         Rebuild.Plan plan = new Rebuild.Plan(gone(survey), Set.of(), BYTES_PER_SECOND, true);
-        Rebuild.Report report = own.turns.rebuild(survey, plan, endOfTurn(shard));
+        Rebuild.Report report = own.turns.rebuild(survey, plan, endOfTurn(shard, TURN));
         own.metrics.rebuilt(report);
         if (report.seats() > 0) {
             log.info(
@@ -245,7 +248,7 @@ public final class StripeKeeper implements AutoCloseable {
 
     private void scrub(HostedShard shard, Kept own) throws IOException {
         if (own.turns.isScrubUnderWay() || scrubs.isDue(shard)) {
-            own.turns.scrub(endOfTurn(shard), report -> {
+            own.turns.scrub(endOfTurn(shard, TURN), report -> {
                 own.metrics.scrubbed(report);
                 report.findings()
                         .forEach(line -> log.warn("[{}] {}", shard.descriptor().shard(), line));
@@ -254,8 +257,8 @@ public final class StripeKeeper implements AutoCloseable {
     }
 
     /** Ends what takes long once it is somebody else's, or has had its turn. */
-    private BooleanSupplier endOfTurn(HostedShard shard) {
-        long end = clockNanos.getAsLong() + TURN.toNanos();
+    private BooleanSupplier endOfTurn(HostedShard shard, Duration turn) {
+        long end = clockNanos.getAsLong() + turn.toNanos();
         return () -> worker.isShutdown() || !shard.status().leads() || clockNanos.getAsLong() - end > 0;
     }
 
