@@ -104,7 +104,6 @@ class DemoCommandTest {
                 "demo",
                 "raid",
                 "--json",
-                "--keep",
                 "--timeout",
                 PATIENCE,
                 "--input",
@@ -118,17 +117,24 @@ class DemoCommandTest {
                 .isGreaterThan(report.path("bytes").asLong() / 2);
         assertThat(report.path("storageFactor").asDouble()).isBetween(1.5, 1.55);
         assertThat(report.path("findings")).isEmpty();
+        assertThat(place).doesNotExist();
         assertThat(children()).isSubsetOf(before);
-        assertThat(chunkBytesByDu(place) / report.path("bytes").asDouble()).isBetween(1.5, 1.55);
     }
 
     /** Whole blocks, and directories, too. */
-    private static long chunkBytesByDu(Path nodes) throws IOException {
+    @Test
+    void theStorageFactorIsTrueByDu() throws Exception {
+        Path place = directory.resolve("demo");
+        Path file = input(100_000);
+        CommandRun run = CommandRun.of(
+                "demo", "raid", "--keep", "--timeout", PATIENCE, "--input", "" + file, "--directory", "" + place);
+        assertThat(run.status()).as(run.toString()).isZero();
         Process du = new ProcessBuilder("sh", "-c", "du -skc */chunks | tail -n 1 | cut -f 1")
-                .directory(nodes.toFile())
+                .directory(place.toFile())
                 .start();
         try (BufferedReader total = du.inputReader()) {
-            return 1024 * Long.parseLong(total.readLine());
+            assertThat(1024.0 * Long.parseLong(total.readLine()) / Files.size(file))
+                    .isBetween(1.5, 1.55);
         }
     }
 

@@ -153,9 +153,8 @@ class RaidCommandsTest {
         cluster.nodes().start(4);
         assertThat(cluster.run("nodes", "add", cluster.nodes().address(4)).out())
                 .startsWith("node n4 at ");
-        CommandRun rebuilt = cluster.run("raid rebuild orders --without n3 --max-rate 500KiB".split(" "));
-        assertThat(rebuilt.out()).as("%s", rebuilt).startsWith("rebuilt 1 node's part");
-        assertThat(rebuilt.err()).containsPattern(" of 1\\.\\d+ MiB, \\d+ s left; at a/b");
+        JsonNode rebuilt = json(ExitCode.OK, "rebuild orders --without n3 --max-rate 100MiB");
+        assertThat(rebuilt.path("places").asInt()).isEqualTo(1);
         assertThat(done("raid rebuild orders")).as("n3 holds nothing now").contains("nothing is lost");
         assertThat(json(ExitCode.OK, "locate orders a/b").path("seats").findValuesAsText("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n4");
@@ -164,6 +163,9 @@ class RaidCommandsTest {
         assertThat(json(ExitCode.OK, "collect orders").path("freedBytes").asLong())
                 .as("what n3 had is of no use any more")
                 .isGreaterThan(1_500_000);
+        CommandRun slow = cluster.run("raid rebuild orders --without n2 --max-rate 500KiB".split(" "));
+        assertThat(slow.status()).as("%s", slow).isZero();
+        assertThat(slow.err()).containsPattern(" of 1\\.\\d+ MiB, \\d+ s left; at a/b");
         done("standby create copy --nodes n1"); // which is asked for its chunks, too
         cluster.assertFails(
                 ExitCode.REFUSED, "holds chunks of striped files of orders", "nodes", "remove", "n4", "--yes");

@@ -3,6 +3,7 @@ package io.quorate.wal.stripe.store;
 import static io.quorate.wal.stripe.store.StoreCalls.content;
 import static io.quorate.wal.stripe.store.StoreCalls.nodesOf;
 import static io.quorate.wal.stripe.store.StoreCalls.rebuild;
+import static io.quorate.wal.stripe.store.StoreCalls.turn;
 import static io.quorate.wal.stripe.store.StoreCalls.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,9 +29,12 @@ class RebuildOrderTest {
     /** Ten stripes. */
     private final byte[] content = content(random, 80_000);
 
-    private static Rebuild.Report turn(StripeWorld world, Turns turns, int chunks) throws IOException {
-        int end = world.asked(Operation.WRITE) + chunks;
-        return turns.rebuild(world.client().survey(), ALL, () -> world.asked(Operation.WRITE) >= end);
+    /** @return the nodes of a file, the first of which has given three chunks to the only free one */
+    private List<NodeId> beginAMove(StripeWorld world) throws IOException {
+        List<NodeId> nodes = nodesOf(write(world.client(), "a", RAID5, content));
+        world.setAside(nodes.get(0), ChunkUse.NONE);
+        turn(world, world.turns(), 3);
+        return nodes;
     }
 
     @Test
@@ -57,9 +61,7 @@ class RebuildOrderTest {
     @Test
     void aLossIsRebuiltWhileSomebodyElseMovesOtherChunksOfTheFile() throws IOException {
         StripeWorld world = new StripeWorld(4, random);
-        List<NodeId> nodes = nodesOf(write(world.client(), "a", RAID5, content));
-        world.setAside(nodes.get(0), ChunkUse.NONE);
-        turn(world, world.turns(), 3);
+        List<NodeId> nodes = beginAMove(world);
         world.wipe(nodes.get(1));
         assertThat(turn(world, world.turns(), 100).seats()).isOne();
     }
@@ -67,9 +69,7 @@ class RebuildOrderTest {
     @Test
     void aMoveThatHasBegunGivesUpTheNodeThatLostChunksNeed() throws IOException {
         StripeWorld world = new StripeWorld(4, random);
-        List<NodeId> nodes = nodesOf(write(world.client(), "a", RAID5, content));
-        world.setAside(nodes.get(0), ChunkUse.NONE);
-        turn(world, world.turns(), 3);
+        List<NodeId> nodes = beginAMove(world);
         world.stop(nodes.get(1));
         assertThat(rebuild(world.client(), nodes.get(1)).left())
                 .singleElement()

@@ -5,6 +5,7 @@ import static io.quorate.wal.stripe.store.StoreCalls.content;
 import static io.quorate.wal.stripe.store.StoreCalls.nodesOf;
 import static io.quorate.wal.stripe.store.StoreCalls.read;
 import static io.quorate.wal.stripe.store.StoreCalls.rebuild;
+import static io.quorate.wal.stripe.store.StoreCalls.turn;
 import static io.quorate.wal.stripe.store.StoreCalls.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
@@ -168,15 +169,6 @@ class RebuildTest {
         assertThat(read(world.client(), "a")).isEqualTo(content);
     }
 
-    /** One that is over after three chunks. */
-    private static Rebuild.Report turn(StripeWorld world, Turns turns) throws IOException {
-        int end = world.asked(Operation.WRITE) + 3;
-        return turns.rebuild(
-                world.client().survey(),
-                new Rebuild.Plan(Set.of(), Set.of(), 0),
-                () -> world.asked(Operation.WRITE) >= end);
-    }
-
     @Test
     void aTurnGoesOnWithoutTheNodeReadingWhatEarlierOnesWrote() throws IOException {
         StripeWorld world = new StripeWorld(3, random);
@@ -187,7 +179,7 @@ class RebuildTest {
         Turns turns = world.turns();
         List<Rebuild.Report> reports = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            reports.add(turn(world, turns));
+            reports.add(turn(world, turns, 3));
         }
         assertThat(reports).extracting(Rebuild.Report::seats).containsExactly(0, 0, 0, 1);
         assertThat(reports.stream().mapToLong(Rebuild.Report::bytes).sum()).isEqualTo(bytesOfSeat(object));
@@ -202,7 +194,7 @@ class RebuildTest {
         StripedObject object = write(world.client(), "a", "raid5:2+1", content(random, 80_000));
         write(world.client(), "b", "raid5:2+1", content(random, 80_000));
         world.wipe(nodesOf(object).get(0));
-        long left = 2 * bytesOfSeat(object) - turn(world, world.turns()).bytes();
+        long left = 2 * bytesOfSeat(object) - turn(world, world.turns(), 3).bytes();
         List<Progress> told = new ArrayList<>();
         world.client().rebuild(new Rebuild.Plan(Set.of(), Set.of(), 0), told::add);
         assertThat(told).hasSize(17).extracting(Progress::doneBytes).isSorted().doesNotHaveDuplicates();
@@ -218,11 +210,11 @@ class RebuildTest {
             List<NodeId> nodes = nodesOf(write(world.client(), "a", "raid5:2+1", content));
             world.wipe(nodes.get(0));
             Turns turns = world.turns();
-            turn(world, turns);
+            turn(world, turns, 3);
             world.stop(nodes.get(0));
             world.start(nodes.get(0));
             for (int i = 0; i < 8; i++) {
-                turn(world, turns);
+                turn(world, turns, 3);
             }
             world.stop(nodes.get(1));
             assertThat(read(world.client(), "a")).as("seed %s", seed).isEqualTo(content);

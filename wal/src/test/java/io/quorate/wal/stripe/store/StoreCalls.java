@@ -4,6 +4,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
+import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,5 +49,14 @@ final class StoreCalls {
 
     static long bytesOfSeat(StripedObject object) {
         return object.form().seatBytes(object.length()) + 48 * object.stripes();
+    }
+
+    /** One that is over after so many chunks. */
+    static Rebuild.Report turn(StripeWorld world, Turns turns, int chunks) throws IOException {
+        int end = world.asked(Operation.WRITE) + chunks;
+        return turns.rebuild(
+                world.client().survey(),
+                new Rebuild.Plan(Set.of(), Set.of(), 0),
+                () -> world.asked(Operation.WRITE) >= end);
     }
 }
