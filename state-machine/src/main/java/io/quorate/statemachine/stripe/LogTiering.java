@@ -2,19 +2,23 @@ package io.quorate.statemachine.stripe;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.raft.DaemonThreads;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.segment.SealedSegment;
 import io.quorate.wal.segment.SealedSegment.Range;
 import io.quorate.wal.segment.SegmentDamagedException;
 import io.quorate.wal.stripe.ColdSegment;
+import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.TierPolicy;
 import io.quorate.wal.stripe.store.NewObject;
+import io.quorate.wal.stripe.store.ObjectBatch;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,9 +26,12 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,8 +41,10 @@ import org.slf4j.LoggerFactory;
  */
 final class LogTiering {
     private static final Logger log = LoggerFactory.getLogger(LogTiering.class);
-    /** While more wait there is no limit: or a shard that is written faster than that would fill the disks with copies. */
+    /** If more wait, all go without a limit: or a shard that is written faster than that would fill the disks with copies. */
     private static final int MOST_WAITING = 4;
+    /** Moved at once then: one is sent while another is checked, begun or synced. */
+    private static final int AT_ONCE = 2;
 
     private final HostedShard shard;
     private final StripedStore store;
@@ -51,8 +60,9 @@ final class LogTiering {
      * Does what there is to do now.
      *
      * @param over asked between segments
+     * @return whether some were moved, and more wait
      */
-    void run(BooleanSupplier over) throws IOException {
+    boolean run(BooleanSupplier over) throws IOException {
         Listing objects = shard.objects();
         Optional<Lsn> needed = shard.slots().stream()
                 .map(SlotStatus::slot)
@@ -67,14 +77,48 @@ final class LogTiering {
                 store.delete(object);
             }
         }
-        if (objects.tiering().isPresent() && needed.isPresent()) {
-            Set<String> there =
-                    objects.published().stream().map(StripedObject::name).collect(Collectors.toSet());
-            List<Range> waiting = cold(objects.tiering().get(), needed.get());
-            waiting.removeIf(segment -> there.contains(name(segment)));
-            for (int i = 0; i < waiting.size() && !over.getAsBoolean(); i++) {
-                move(waiting.get(i), objects.tiering().get(), waiting.size() - i > MOST_WAITING);
+        if (objects.tiering().isEmpty() || needed.isEmpty()) {
+            return false;
+        }
+        List<Range> waiting = cold(objects.tiering().get(), needed.get());
+        waiting.removeIf(segment -> objects.find(name(segment)).isPresent());
+        return !waiting.isEmpty() && move(waiting, objects.tiering().get().form(), over);
+    }
+
+    /** Oldest first, and none is published before those before it: the striped part of the log has no gaps. */
+    private boolean move(List<Range> segments, StripeForm form, BooleanSupplier over) throws IOException {
+        boolean urgent = segments.size() > MOST_WAITING;
+        ObjectBatch batch = store.batch();
+        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, DaemonThreads.named("tiering"));
+        try {
+            Future<?> last = CompletableFuture.completedFuture(null);
+            int begun = 0;
+            while (begun < segments.size() && !over.getAsBoolean()) {
+                Range segment = segments.get(begun++);
+                NewObject object =
+                        new NewObject(name(segment), form, Optional.empty(), true, urgent ? 0 : bytesPerSecond);
+                Future<?> before = last;
+                last = threads.submit(() -> move(segment, batch, object, before));
+                await(urgent ? before : last);
             }
+            await(last);
+            return begun > 0 && begun < segments.size();
+        } finally {
+            threads.shutdownNow(); // one behind a failure gives up at its next read
+        }
+    }
+
+    private static void await(Future<?> move) throws IOException {
+        try {
+            move.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("moving log to stripes was ended");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException("moving log to stripes failed", e.getCause());
         }
     }
 
@@ -97,13 +141,13 @@ final class LogTiering {
         return new ColdSegment(segment.first(), segment.last()).name();
     }
 
-    private void move(Range segment, TierPolicy policy, boolean urgent) throws IOException {
-        String name = name(segment);
-        NewObject object = new NewObject(name, policy.form(), Optional.empty(), true, urgent ? 0 : bytesPerSecond);
+    private StripedObject move(Range segment, ObjectBatch batch, NewObject object, Future<?> before)
+            throws IOException {
+        StripedObject written;
         try (BlockFile file = shard.shipping().open(segment)) {
-            SealedSegment.open(file, Path.of(name), segment.first())
-                    .check(); // or all would let go of intact copies for a damaged one
-            store.write(object, new Content(file));
+            // or all would let go of intact copies for a damaged one
+            SealedSegment.open(file, Path.of(object.name()), segment.first()).check();
+            written = batch.write(object, new Content(file, before), file.size());
         } catch (SegmentDamagedException e) {
             throw new IOException(
                     "the copy on this node is damaged, and no log behind it is moved until another member leads ('quorate leader transfer "
@@ -115,16 +159,19 @@ final class LogTiering {
                 shard.descriptor().shard(),
                 segment.first(),
                 segment.last(),
-                policy.form().redundancy());
+                object.form().redundancy());
+        return written;
     }
 
-    /** A file from its beginning to its end. */
+    /** A segment from its beginning to its end, which comes only once the segment before it is published, and not if that fails. */
     private static final class Content extends InputStream {
         private final BlockFile file;
+        private final Future<?> before;
         private long at;
 
-        Content(BlockFile file) {
+        Content(BlockFile file, Future<?> before) {
             this.file = file;
+            this.before = before;
         }
 
         @Override
@@ -135,9 +182,16 @@ final class LogTiering {
 
         @Override
         public int read(byte[] into, int offset, int length) throws IOException {
+            if (before.isDone()) {
+                await(before); // no more is sent once it has failed
+            }
             int read = file.read(ByteBuffer.wrap(into, offset, length), at);
             at += read;
-            return read == 0 && length > 0 ? -1 : read;
+            if (read > 0 || length == 0) {
+                return read;
+            }
+            await(before);
+            return -1;
         }
     }
 }

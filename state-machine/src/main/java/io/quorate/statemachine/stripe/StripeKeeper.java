@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Looks after the striped objects of the shards that this node leads, so that no person has to: moves cold log to stripes, rebuilds what
  * nodes have lost, reads every chunk about once a day, and removes what nobody needs. Slowly, since others need disks and network, too.
  *
- * <p>Two threads: one that does what cannot wait, and one that checks.
+ * <p>Two threads: one that does what cannot wait, and one that checks. The first starts others while it moves log.
  */
 public final class StripeKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StripeKeeper.class);
@@ -71,6 +71,8 @@ public final class StripeKeeper implements AutoCloseable {
     private final Map<NodeId, Long> silentSince = new HashMap<>();
 
     private long lastSurveyNanos;
+    /** Whether a turn ended before all log was moved. Used by the worker alone. */
+    private boolean moreLog;
 
     private final Rhythm rebuilds = new Rhythm(Duration.ZERO, Duration.ofMinutes(1));
     private final Rhythm collections = new Rhythm(Duration.ofMinutes(10), Duration.ofMinutes(10));
@@ -171,8 +173,15 @@ public final class StripeKeeper implements AutoCloseable {
                         new StripeMetrics(shard), new Turns(new ShardObjects(shard), nodes, SCRUBBED_PER_SECOND)));
     }
 
-    /** Rebuilds, collects and moves log, where that is due. */
+    /** Rebuilds, collects and moves log, where that is due; again and again while there is more log to move than one turn allows. */
     public void keep() {
+        do {
+            moreLog = false;
+            takeTurns();
+        } while (moreLog);
+    }
+
+    private void takeTurns() {
         kept.keySet().retainAll(shards.get().stream().map(HostedShard::metrics).toList());
         forEachLed((shard, store) -> {
             boolean hasObjects = !shard.objects().equals(Listing.EMPTY);
@@ -199,7 +208,7 @@ public final class StripeKeeper implements AutoCloseable {
 
     private void tier(HostedShard shard, StripedStore store) throws IOException {
         restsUntil.put(shard.descriptor().groupId(), clockNanos.getAsLong() + REST.toNanos());
-        new LogTiering(shard, store, BYTES_PER_SECOND).run(endOfTurn(shard, TIERING_TURN));
+        moreLog |= new LogTiering(shard, store, BYTES_PER_SECOND).run(endOfTurn(shard, TIERING_TURN));
         restsUntil.remove(shard.descriptor().groupId());
     }
 

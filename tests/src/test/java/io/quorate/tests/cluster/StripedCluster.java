@@ -34,6 +34,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.awaitility.core.ConditionFactory;
@@ -50,8 +52,8 @@ final class StripedCluster implements AutoCloseable {
     private final Map<NodeId, ChunkHost> hosts = new ConcurrentHashMap<>();
     private final GrpcChunkNodes chunks = new GrpcChunkNodes(this::cluster, () -> hosts, Optional.empty());
     private final Map<HostedShard, StripeKeeper> keepers = new IdentityHashMap<>();
-    private final Map<Operation, Runnable> before = new ConcurrentHashMap<>();
-    private long nanos;
+    private final Map<Operation, Consumer<ChunkRequest>> before = new ConcurrentHashMap<>();
+    private final AtomicLong nanos = new AtomicLong();
 
     StripedCluster(Path directory, int members, Supplier<Application> application) {
         nodes = new InProcessCluster(directory, List.of(application), this::tuned);
@@ -123,11 +125,16 @@ final class StripedCluster implements AutoCloseable {
 
     /** What happens from now on whenever a keeper is about to ask that of a node. */
     void before(Operation operation, Runnable event) {
+        beforeEach(operation, request -> event.run());
+    }
+
+    /** The same for who wants to know what is asked; it may be in several threads at once. */
+    void beforeEach(Operation operation, Consumer<ChunkRequest> event) {
         before.put(operation, event);
     }
 
     void pass(int minutes) {
-        nanos += TimeUnit.MINUTES.toNanos(minutes);
+        nanos.addAndGet(TimeUnit.MINUTES.toNanos(minutes));
     }
 
     /** Lets time pass, and then each keeper do what is due. */
@@ -135,7 +142,7 @@ final class StripedCluster implements AutoCloseable {
         pass(minutes);
         for (HostedShard member : members()) {
             StripeKeeper keeper = keepers.computeIfAbsent(
-                    member, own -> new StripeKeeper(new Watched(), () -> List.of(own), () -> {}, () -> nanos));
+                    member, own -> new StripeKeeper(new Watched(), () -> List.of(own), () -> {}, nanos::get));
             keeper.keep();
             keeper.check();
         }
@@ -162,7 +169,7 @@ final class StripedCluster implements AutoCloseable {
 
         @Override
         public CompletableFuture<Bytes> call(NodeId node, ChunkRequest request) {
-            before.getOrDefault(request.operation(), () -> {}).run();
+            before.getOrDefault(request.operation(), any -> {}).accept(request);
             return chunks.call(node, request);
         }
     }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
 
 /**
  * An immutable slice of bytes with value equality, ordered as unsigned bytes. Wrapping does not copy: whoever wraps an array
@@ -152,6 +153,11 @@ public final class Bytes implements Comparable<Bytes> {
         CRC32C crc = new CRC32C();
         crc.update(array, offset + from, sliceLength);
         return (int) crc.getValue();
+    }
+
+    /** Adds them to a checksum, without the copy that it would make of {@link #buffer}. */
+    public void addTo(Checksum checksum) {
+        checksum.update(array, offset, length);
     }
 
     /** As text; what is no UTF-8 becomes U+FFFD. */

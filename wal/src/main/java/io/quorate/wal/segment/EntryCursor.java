@@ -6,6 +6,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * Walks over the entries of a segment. They are copied once, from the file into arrays that they share. For one thread at a time.
@@ -22,6 +23,8 @@ final class EntryCursor {
     private int at;
 
     private LogEntry entry;
+    /** That chunks are read into, one over the other, if they fit. */
+    private Optional<ByteBuffer> room = Optional.empty();
 
     /**
      * @param offset where an entry begins
@@ -31,6 +34,13 @@ final class EntryCursor {
         this.file = file;
         this.chunkAt = offset;
         this.end = end;
+    }
+
+    /** For who keeps no entry: each is good only until the next {@link #advance}, and one array does for all. */
+    static EntryCursor passing(BlockFile file, long offset, long end) {
+        EntryCursor cursor = new EntryCursor(file, offset, end);
+        cursor.room = Optional.of(ByteBuffer.allocate(CHUNK_BYTES));
+        return cursor;
     }
 
     /**
@@ -78,7 +88,10 @@ final class EntryCursor {
         if (end - from < bytes) {
             return false;
         }
-        ByteBuffer fresh = ByteBuffer.allocate((int) Math.min(end - from, Math.max(bytes, CHUNK_BYTES)));
+        int length = (int) Math.min(end - from, Math.max(bytes, CHUNK_BYTES));
+        ByteBuffer fresh = room.filter(own -> own.capacity() >= length)
+                .map(own -> own.clear().limit(length))
+                .orElseGet(() -> ByteBuffer.allocate(length));
         file.read(fresh, from);
         chunk = Bytes.wrap(fresh.flip());
         chunkAt = from;

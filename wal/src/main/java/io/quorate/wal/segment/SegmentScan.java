@@ -17,7 +17,7 @@ final class SegmentScan {
      */
     static Optional<CorruptFormatException> read(BlockFile file, long end, SegmentContents contents)
             throws IOException {
-        EntryCursor cursor = new EntryCursor(file, contents.summary().end(), end);
+        EntryCursor cursor = EntryCursor.passing(file, contents.summary().end(), end);
         try {
             while (cursor.advance()) {
                 take(cursor.entry(), contents);

@@ -70,8 +70,8 @@ public final class ChunkFrame {
                 .putLong(file.group().getMostSignificantBits())
                 .putLong(file.group().getLeastSignificantBits())
                 .flip());
-        crc.update(frame.slice(0, CRC_AT).buffer());
-        crc.update(frame.slice(HEADER_BYTES, frame.length() - HEADER_BYTES).buffer());
+        frame.slice(0, CRC_AT).addTo(crc);
+        frame.slice(HEADER_BYTES, frame.length() - HEADER_BYTES).addTo(crc);
         return (int) crc.getValue();
     }
 

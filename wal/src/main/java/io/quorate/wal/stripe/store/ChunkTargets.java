@@ -24,14 +24,17 @@ import java.util.function.Function;
  * Writes chunks of an object to several places at once. A place that fails is left out from then on, and the others go on. For one thread.
  */
 final class ChunkTargets {
-    /** Chunks on their way to a place, at most: what is held in memory. */
-    static final int MOST_UNDER_WAY = 8;
+    private static final int MOST_UNDER_WAY = 8;
+    private static final int LEAST_UNDER_WAY = 2;
+    /** To all places together, as far as those bounds allow. */
+    private static final int BYTES_UNDER_WAY = 12 << 20;
 
     private final ChunkNodes nodes;
     /** By seat: those that have not failed. */
     private final Map<Integer, Target> targets = new TreeMap<>();
 
     private final List<Target> all;
+    private final int window;
     private final Map<NodeId, String> failures = new TreeMap<>();
 
     private static final class Target {
@@ -53,6 +56,9 @@ final class ChunkTargets {
      */
     ChunkTargets(UUID group, ChunkNodes nodes, StripedObject object, Map<Integer, Place> places, long stripes) {
         this.nodes = nodes;
+        long stripeBytes = (long) places.size() * object.form().chunkBytes();
+        this.window =
+                (int) Math.max(LEAST_UNDER_WAY, Math.min(MOST_UNDER_WAY, BYTES_UNDER_WAY / Math.max(1, stripeBytes)));
         places.forEach((seat, place) ->
                 targets.put(seat, new Target(place.node(), ChunkFile.of(group, object, seat, place.epoch()))));
         this.all = List.copyOf(targets.values());
@@ -87,6 +93,14 @@ final class ChunkTargets {
         }
     }
 
+    /**
+     * How many chunks are on their way to each place when {@link #write} returns, at most. Each is in memory twice, here and in the
+     * transport, so there are fewer of wide stripes and large chunks.
+     */
+    int window() {
+        return window;
+    }
+
     /** How many have not failed. */
     int left() {
         return targets.size();
@@ -118,7 +132,7 @@ final class ChunkTargets {
                 target.underWay.add(nodes.call(target.node, request));
                 target.had = number + 1;
                 bytes += request.frame().length();
-                if (target.underWay.size() > MOST_UNDER_WAY) {
+                if (target.underWay.size() > window) {
                     await(seats.get(chunk), target.underWay.remove());
                 }
             }

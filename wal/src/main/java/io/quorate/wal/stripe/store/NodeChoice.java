@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
 
 /**
  * Chooses nodes for chunks: of those that answer one in a zone that has the fewest others of the object; of these a spare; of these the one that
  * holds the least of the shard, what it was given meanwhile included. Among equals the lot decides, so that shards do not all begin with the same.
+ * Thread-safe.
  */
 final class NodeChoice {
     private final Map<NodeId, Long> bytes = new TreeMap<>();
@@ -37,8 +39,8 @@ final class NodeChoice {
     }
 
     /** Nodes that can be chosen. */
-    Set<NodeId> nodes() {
-        return bytes.keySet();
+    synchronized Set<NodeId> nodes() {
+        return new TreeSet<>(bytes.keySet());
     }
 
     /**
@@ -50,7 +52,7 @@ final class NodeChoice {
      * @param others that hold chunks of the same object
      * @param added what it will hold more from now on
      */
-    Optional<NodeId> take(
+    synchronized Optional<NodeId> take(
             String name,
             Collection<NodeId> preferred,
             Collection<NodeId> excluded,
@@ -70,6 +72,11 @@ final class NodeChoice {
     /** A hash: the same for whoever draws it. */
     private UUID lot(String name, NodeId node) {
         return UUID.nameUUIDFromBytes((survey.group() + " " + name + " " + node).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** For a message that says how many answer: those that do not, if any. */
+    String textOfSilent() {
+        return survey.silent().isEmpty() ? "" : "; these do not: " + survey.silent();
     }
 
     /** For the end of a message that there are too few: the nodes that their use keeps from being chosen, if any. */

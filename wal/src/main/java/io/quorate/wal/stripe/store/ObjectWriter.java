@@ -9,7 +9,6 @@ import io.quorate.wal.stripe.StripeCommand.Delete;
 import io.quorate.wal.stripe.StripeCommand.Publish;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
-import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -34,22 +33,23 @@ final class ObjectWriter {
     private final ObjectLog log;
     private final ChunkNodes nodes;
     private final NewObject wanted;
+    private final Stripe.Maker maker;
     private final Redundancy redundancy;
     /** Nodes that did not begin, and why. */
     private final Map<NodeId, String> unfit = new TreeMap<>();
 
-    ObjectWriter(ObjectLog log, ChunkNodes nodes, NewObject wanted) {
+    ObjectWriter(ObjectLog log, ChunkNodes nodes, NewObject wanted, Stripe.Maker maker) {
+        this.maker = maker;
         this.log = log;
         this.nodes = nodes;
         this.wanted = wanted;
         this.redundancy = wanted.form().redundancy();
     }
 
-    StripedObject write(InputStream content) throws IOException {
-        Survey survey = Survey.take(log, nodes);
-        NodeChoice choice = new NodeChoice(survey, nodes::zone, Set.of(ChunkUse.NORMAL));
+    /** @param seatBytes that each node will hold of it, about */
+    StripedObject write(InputStream content, NodeChoice choice, long seatBytes) throws IOException {
         while (true) {
-            StripedObject draft = begin(choose(survey, choice));
+            StripedObject draft = begin(choose(choice, seatBytes));
             ChunkTargets targets = targets(draft);
             unfit.putAll(targets.failures());
             boolean othersLeft = choice.nodes().size() - unfit.size() >= redundancy.width();
@@ -60,7 +60,7 @@ final class ObjectWriter {
         }
     }
 
-    private List<NodeId> choose(Survey survey, NodeChoice choice) throws TooFewNodesException {
+    private List<NodeId> choose(NodeChoice choice, long seatBytes) throws TooFewNodesException {
         List<NodeId> seats = new ArrayList<>();
         Set<NodeId> excluded = new HashSet<>(unfit.keySet());
         while (seats.size() < redundancy.width()) {
@@ -69,10 +69,10 @@ final class ObjectWriter {
                     .filter(other -> wanted.form().areCopies(seat, other))
                     .mapToObj(seats::get)
                     .toList();
-            NodeId next = choice.take(wanted.name(), List.of(), excluded, copies.isEmpty() ? seats : copies, 0)
+            NodeId next = choice.take(wanted.name(), List.of(), excluded, copies.isEmpty() ? seats : copies, seatBytes)
                     .orElseThrow(() -> new TooFewNodesException(redundancy + " needs " + redundancy.width()
                             + " nodes, and " + seats.size() + " answer"
-                            + (survey.silent().isEmpty() ? "" : "; these do not: " + survey.silent())
+                            + choice.textOfSilent()
                             + choice.textOfSetAside()));
             seats.add(next);
             excluded.add(next);
@@ -109,12 +109,11 @@ final class ObjectWriter {
     private StripedObject writeChunks(StripedObject draft, ChunkTargets targets, InputStream content)
             throws IOException {
         CheckedInputStream checked = new CheckedInputStream(content, new CRC32C());
-        Stripe.Maker maker = new Stripe.Maker(draft.form());
         Pace pace = new Pace(wanted.bytesPerSecond());
         long length = 0;
         long number = 0;
         Queue<Stripe> underWay = new ArrayDeque<>();
-        Optional<Stripe> next = maker.take(checked, Optional.empty());
+        Optional<Stripe> next = maker.take(checked);
         while (next.isPresent()) {
             checkEnough(targets.left(), targets);
             targets.write(next.get(), number, draft.form().seats(draft.version(), number));
@@ -125,13 +124,14 @@ final class ObjectWriter {
                 break; // only the last one may be short, also of a file that grows
             }
             underWay.add(next.get());
-            // older ones are answered by all that have not failed; what is still sent to others fails its checksum
-            // there
-            next = maker.take(
-                    checked,
-                    underWay.size() > ChunkTargets.MOST_UNDER_WAY ? Optional.of(underWay.remove()) : Optional.empty());
+            // older ones are answered by all that have not failed; what is still sent to others is refused there
+            if (underWay.size() > targets.window()) {
+                maker.giveBack(underWay.remove());
+            }
+            next = maker.take(checked);
         }
         Set<Integer> held = targets.finish(number);
+        underWay.forEach(maker::giveBack);
         checkEnough(held.size(), targets);
         return draft.written(held, length, (int) checked.getChecksum().getValue());
     }

@@ -8,7 +8,10 @@ import io.quorate.wal.stripe.chunk.ChunkFile;
 import io.quorate.wal.stripe.chunk.ChunkFrame;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The chunks of one stripe in memory. Each array begins with room for the header of a frame, so that a chunk is never copied to be sent; the
@@ -24,10 +27,12 @@ final class Stripe {
     /** By content, see {@link Redundancy#content}; null where it is not known. */
     private final byte[][] chunks;
 
-    /** Makes stripes of one form. */
+    /** Makes stripes of one form. Thread-safe. */
     static final class Maker {
         private final StripeForm form;
         private final Optional<StripeCodec> codec;
+        /** Full ones, for their memory: arrays as large as a chunk set the garbage collector to go through the whole heap. */
+        private final Queue<Stripe> spent = new ConcurrentLinkedQueue<>();
 
         Maker(StripeForm form) {
             this.form = form;
@@ -37,18 +42,15 @@ final class Stripe {
                     : Optional.of(StripeCodec.of(redundancy.data(), redundancy.parity()));
         }
 
-        /**
-         * The next one of an object, complete; empty at its end.
-         *
-         * @param spent a full one that is needed no more, whose memory it takes
-         */
-        Optional<Stripe> take(InputStream object, Optional<Stripe> spent) throws IOException {
-            Stripe full = spent.orElseGet(() -> of(form.stripeBytes()));
+        /** The next one of an object, complete; empty at its end. */
+        Optional<Stripe> take(InputStream object) throws IOException {
+            Stripe full = Objects.requireNonNullElseGet(spent.poll(), () -> of(form.stripeBytes()));
             int data = form.redundancy().data();
             int bytes = 0;
             for (int i = 0; i < data && bytes == i * form.chunkBytes(); i++) { // a file may go on behind its end
                 bytes += object.readNBytes(full.roomOf(i), ChunkFrame.HEADER_BYTES, form.chunkBytes());
                 if (bytes == 0) {
+                    giveBack(full);
                     return Optional.empty();
                 }
             }
@@ -56,9 +58,17 @@ final class Stripe {
             if (bytes < full.bytes) { // the last one: its chunks may be shorter
                 stripe = of(bytes);
                 stripe.fill(full.chunks, form.chunkBytes());
+                giveBack(full);
             }
             stripe.encode();
             return Optional.of(stripe);
+        }
+
+        /** Says of one that {@link #take} gave that it is needed no more. */
+        void giveBack(Stripe stripe) {
+            if (stripe.bytes == form.stripeBytes()) {
+                spent.add(stripe);
+            }
         }
 
         /** One with no chunks yet, and that many bytes of an object. */

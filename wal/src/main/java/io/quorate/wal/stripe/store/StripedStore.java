@@ -65,7 +65,16 @@ public final class StripedStore {
      * @throws IOException if the content cannot be read, or it is not known whether the object was published
      */
     public StripedObject write(NewObject wanted, InputStream content) throws IOException {
-        return new ObjectWriter(log, nodes, wanted).write(content);
+        return batch().write(wanted, content, 0);
+    }
+
+    /**
+     * For writing many objects.
+     *
+     * @throws IOException if the log cannot be asked
+     */
+    public ObjectBatch batch() throws IOException {
+        return new ObjectBatch(log, nodes);
     }
 
     /**

@@ -9,15 +9,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.topology.NodeId;
+import io.quorate.topology.layout.Redundancy;
+import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import io.quorate.wal.stripe.store.StripeWorld.Death;
 import io.quorate.wal.stripe.store.Survey.Condition;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,6 +48,21 @@ class NodeChoiceTest {
                 .filter(node -> !object.nodes().contains(node))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void theObjectsOfABatchLoadAllNodesAlikeThoughItLooksOnce() throws IOException {
+        StripeWorld world = new StripeWorld(12, random);
+        ObjectBatch batch = world.client().batch();
+        StripeForm form = new StripeForm(Redundancy.parse("raid5:2+1"), 4096);
+        Map<NodeId, Integer> seats = new TreeMap<>();
+        for (int object = 0; object < 20; object++) {
+            NewObject wanted = new NewObject("o" + object, form, Optional.empty());
+            batch.write(wanted, new ByteArrayInputStream(content), content.length)
+                    .nodes()
+                    .forEach(node -> seats.merge(node, 1, Integer::sum));
+        }
+        assertThat(seats.values()).hasSize(12).containsOnly(5);
     }
 
     @Test
