@@ -36,6 +36,7 @@ import picocli.CommandLine.Mixin;
             BenchFailoverCommand.class,
             BenchShipCommand.class,
             BenchRaidCommand.class,
+            BenchTierCommand.class,
             BenchWalCommand.class
         })
 public final class BenchCommand extends CommandGroup {

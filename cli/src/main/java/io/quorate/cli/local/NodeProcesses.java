@@ -4,6 +4,8 @@ import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /** Node processes n1, n2, ... with a configuration file, a port and a directory each. Closing it kills them. */
 public final class NodeProcesses implements AutoCloseable {
@@ -63,6 +66,13 @@ public final class NodeProcesses implements AutoCloseable {
         return "n" + node;
     }
 
+    /** Of the nodes from one number to another. */
+    public static List<NodeId> ids(int first, int last) {
+        return IntStream.rangeClosed(first, last)
+                .mapToObj(node -> new NodeId(name(node)))
+                .toList();
+    }
+
     /** The number of the node of this name. */
     public static int number(String name) {
         return Integer.parseInt(name.substring(1));
@@ -101,6 +111,15 @@ public final class NodeProcesses implements AutoCloseable {
         }
         for (int node = 1; node <= count; node++) {
             awaitListening(node);
+        }
+    }
+
+    /** Starts the first {@code count} nodes, and makes a cluster of them whose metadata the first {@code voters} keep. */
+    public void found(ClusterAdmin admin, int voters, int count) throws IOException, InterruptedException {
+        launchAll(count);
+        admin.init(voters);
+        for (int node = voters + 1; node <= count; node++) {
+            admin.addNode(address(node));
         }
     }
 

@@ -111,6 +111,29 @@ class BenchRunTest {
     }
 
     @Test
+    @Tag("chaos")
+    void logOnItsWayToStripesIsMeasured() throws Exception {
+        List<String> little = List.of(
+                "--segments", "1", "--rounds", "1", "--warmup", "1s", "--warmup-rounds", "1", "--heap", "256m", QUICK);
+        JsonNode report =
+                json(run(little, "bench", "tier", "--redundancy", "raid5:2+1", "--value-bytes", "65536", "--json")
+                        .out());
+        assertThat(report.path("stored")).singleElement().matches(rate -> rate.asDouble() > 0);
+        assertThat(report.path("storedToDisk").asDouble()).isPositive();
+        assertThatNothingIsLeftBut();
+    }
+
+    @Test
+    void whatCannotBeTieredIsRefusedBeforeNodesStart() {
+        CommandRun bare = CommandRun.of("bench", "tier", "--redundancy", "raid0:3");
+        assertThat(bare.status()).isEqualTo(ExitCode.USAGE.status());
+        assertThat(bare.err()).contains("--redundancy: log is not kept without redundancy");
+        CommandRun large = CommandRun.of("bench", "tier", "--value-bytes", "3000000");
+        assertThat(large.status()).isEqualTo(ExitCode.USAGE.status());
+        assertThat(large.err()).contains("--value-bytes: 1048576 at most");
+    }
+
+    @Test
     void readsOfFollowersAndLoadOverSeveralShardsAreMeasured() throws Exception {
         CommandRun run = run(
                 SHORT,

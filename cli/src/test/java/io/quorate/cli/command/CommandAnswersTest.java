@@ -34,7 +34,8 @@ class CommandAnswersTest {
             "quorate bench read",
             "quorate bench failover",
             "quorate bench ship",
-            "quorate bench raid");
+            "quorate bench raid",
+            "quorate bench tier");
 
     @TempDir
     private static Path directory;

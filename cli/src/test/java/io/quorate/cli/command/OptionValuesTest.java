@@ -60,6 +60,8 @@ class OptionValuesTest {
             Map.entry("--steady-compiling", List.of("0", "-1", "1.5", "x", "")),
             Map.entry("--system", List.of("etcd", "")),
             Map.entry("--rounds", COUNTS),
+            Map.entry("--warmup-rounds", COUNTS),
+            Map.entry("--segments", COUNTS),
             Map.entry("--entries", COUNTS),
             Map.entry("--count", COUNTS),
             Map.entry("--batch-entries", COUNTS),

@@ -55,9 +55,18 @@ public final class ClusterObjects implements AutoCloseable {
                 calls.onLeader(shard, "objects.list", arguments().put("orStandby", true), calls.deadline())));
     }
 
+    /**
+     * What the shard's log says of them now; no node is asked for its chunks.
+     *
+     * @throws IOException if the shard's leader cannot be asked
+     */
+    public Listing list() throws IOException {
+        return new Log().objects();
+    }
+
     /** When old log moves to stripes, now. */
     Optional<TierPolicy> tiering() throws IOException {
-        return new Log().objects().tiering();
+        return list().tiering();
     }
 
     private ObjectNode arguments() {

@@ -2,6 +2,7 @@ package io.quorate.cli.bench.load;
 
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -10,18 +11,33 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 
-/** Entries for a shard of application {@code log}, as many at a time as told, and as fast as they are answered. */
+/** Entries for a shard, as many at a time as told, and as fast as they are answered. */
 public final class LogAppends {
     private final ShardClient shard;
     private final Bytes command;
     private final int outstanding;
 
+    /** For a shard of application {@code log}. */
     public LogAppends(ShardClient shard, int valueBytes, int outstanding) {
-        byte[] value = new byte[valueBytes];
-        new SplittableRandom(1).nextBytes(value);
+        this(shard, LogCommand.append(random(valueBytes)).encode(), outstanding);
+    }
+
+    private LogAppends(ShardClient shard, Bytes command, int outstanding) {
         this.shard = shard;
-        this.command = LogCommand.append(Bytes.wrap(value)).encode();
+        this.command = command;
         this.outstanding = outstanding;
+    }
+
+    /** For a shard of application {@code kv}, whose log grows by them, and not its state. */
+    public static LogAppends toOneKey(ShardClient shard, int valueBytes, int outstanding) {
+        return new LogAppends(
+                shard, KvCommand.put(random(1), random(valueBytes)).encode(), outstanding);
+    }
+
+    private static Bytes random(int length) {
+        byte[] value = new byte[length];
+        new SplittableRandom(1).nextBytes(value);
+        return Bytes.wrap(value);
     }
 
     /**

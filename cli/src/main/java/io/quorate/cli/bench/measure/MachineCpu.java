@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.OptionalDouble;
 
 /** CPU time of the whole machine, from the first line of {@code /proc/stat} (proc(5)). */
-final class MachineCpu {
+public final class MachineCpu {
     private static final Path STAT = Path.of("/proc/stat");
     /** USER_HZ, fixed in the interface of the kernel to user space on all platforms that have a JDK 17. */
     private static final double TICKS_PER_SECOND = 100;
@@ -15,7 +15,7 @@ final class MachineCpu {
     private MachineCpu() {}
 
     /** Seconds that all processors together were busy since boot; empty on a system without this file. */
-    static OptionalDouble busySeconds() {
+    public static OptionalDouble busySeconds() {
         if (!Files.isReadable(STAT)) {
             return OptionalDouble.empty();
         }

@@ -1,5 +1,7 @@
 package io.quorate.cli.bench.raid;
 
+import static io.quorate.cli.local.NodeProcesses.ids;
+
 import io.quorate.cli.bench.load.LogAppends;
 import io.quorate.cli.bench.measure.Median;
 import io.quorate.cli.bench.measure.PlainFile;
@@ -29,10 +31,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /**
  * A file striped over node processes: written, read, read without some of them, and rebuilt, also while the shard is appended to. The disk
@@ -72,29 +72,6 @@ public final class RaidBenchmark {
                 VOTERS + form.redundancy().failuresSurvived(), form.redundancy().width());
     }
 
-    /** Bytes that do not compress, the same each time. */
-    private final class Content extends InputStream {
-        private final byte[] piece = new byte[PIECE_BYTES];
-        private long left = extent.fileBytes;
-
-        Content() {
-            new SplittableRandom(1).nextBytes(piece);
-        }
-
-        @Override
-        public int read() {
-            return left-- > 0 ? piece[0] & 0xff : -1;
-        }
-
-        @Override
-        public int read(byte[] into, int offset, int length) {
-            int read = (int) Math.min(Math.min(left, length), piece.length);
-            System.arraycopy(piece, 0, into, offset, read);
-            left -= read;
-            return read == 0 && length > 0 ? -1 : read;
-        }
-    }
-
     private interface Step {
         void run() throws IOException, InterruptedException;
     }
@@ -118,11 +95,7 @@ public final class RaidBenchmark {
                 ClusterAdmin admin =
                         new ClusterAdmin(nodes.addresses(VOTERS), Optional.empty(), PATIENCE, line -> {})) {
             progress.accept("starting " + all + " nodes");
-            nodes.launchAll(all);
-            admin.init(VOTERS);
-            for (int node = VOTERS + 1; node <= all; node++) {
-                admin.addNode(nodes.address(node));
-            }
+            nodes.found(admin, VOTERS, all);
             ids(1, lastHolder - form.redundancy().width()).forEach(node -> admin.useNode(node, ChunkUse.NONE));
             ids(lastHolder + 1, all).forEach(node -> admin.useNode(node, ChunkUse.SPARE));
             admin.createShard(SHARD, LogApplication.NAME, ids(1, VOTERS), VOTERS);
@@ -139,21 +112,16 @@ public final class RaidBenchmark {
         }
     }
 
-    private static List<NodeId> ids(int first, int last) {
-        return IntStream.rangeClosed(first, last)
-                .mapToObj(number -> new NodeId(NodeProcesses.name(number)))
-                .toList();
-    }
-
     private RaidReport measure(NodeProcesses nodes, Path directory, StripedStore store, LogAppends appends)
             throws IOException, InterruptedException {
-        long storedBytes = form.redundancy().width() * form.seatBytes(extent.fileBytes);
+        int width = form.redundancy().width();
+        long storedBytes = width * form.seatBytes(extent.fileBytes);
         warmUp(store);
         List<Double> disk = new ArrayList<>();
         List<Double> write = new ArrayList<>();
         for (int round = 1; round <= extent.rounds; round++) {
             String name = "round-" + round;
-            disk.add(storedBytes / 1e6 / PlainFile.secondsToWrite(directory, storedBytes));
+            disk.add(storedBytes / 1e6 / PlainFile.secondsToWrite(directory, storedBytes / width, width));
             write.add(rate(extent.fileBytes, () -> write(store, name)));
             progress.accept(
                     String.format("round %d/%d: %.0f MB/s written", round, extent.rounds, write.get(round - 1)));
@@ -290,7 +258,7 @@ public final class RaidBenchmark {
     }
 
     private void write(StripedStore store, String name) throws IOException {
-        store.write(new NewObject(name, form, Optional.empty()), new Content());
+        store.write(new NewObject(name, form, Optional.empty()), new RandomContent(extent.fileBytes));
     }
 
     private static void read(StripedStore store, String name) throws IOException {

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
  *
  * @param fileBytes of the file that was written and read
  * @param redundancy how it was striped
- * @param disk what the disk takes in one file, synced at its end: chunks and parity have to go there
+ * @param disk what the disk takes in as many files as there are chunks in a stripe, each synced at its end: chunks and parity have to go there
  * @param stored chunks and parity that were written, of {@code write}
  * @param write of the file
  * @param read of the file
@@ -68,7 +68,7 @@ public record RaidReport(
                 .toList());
     }
 
-    private static String line(String what, List<Double> rates) {
+    static String line(String what, List<Double> rates) {
         return line(what, rates, " MB/s");
     }
 

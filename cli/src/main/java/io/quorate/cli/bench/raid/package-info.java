@@ -1,5 +1,5 @@
 /**
- * Measures how fast files are striped over nodes, read and rebuilt, and what that costs those who append.
+ * Measures how fast files are striped over nodes, read and rebuilt, what that costs those who append, and how fast old log moves to stripes.
  *
  * <p>API: internal.
  */
