@@ -1,19 +1,25 @@
 package io.quorate.cli.command;
 
+import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.layout.Redundancy;
+import io.quorate.topology.plan.Weaknesses;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.Progress;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** What commands on the striped objects of a shard have in common. */
 abstract class OnObjects extends OnOneShard {
     private static final long TOLD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final ShardId METADATA = new ShardId("meta");
 
     /** Something done with objects. */
     interface Work<T> {
@@ -35,6 +41,24 @@ abstract class OnObjects extends OnOneShard {
                 throw Failures.known(e).orElseThrow();
             }
         });
+    }
+
+    /** Says so if losses that the chunks survive would take away the record of where they lie. */
+    final void warnOfVoters(Redundancy redundancy) {
+        cluster().admin(output()::progress, admin -> {
+            Stream.of(
+                            Weaknesses.tooFewVoters("shard " + shard() + "'s", voters(admin, shard()), redundancy),
+                            Weaknesses.tooFewVoters("the metadata shard's", voters(admin, METADATA), redundancy))
+                    .flatMap(Optional::stream)
+                    .forEach(line -> output().note("warning: " + line + " ('quorate peers add')"));
+            return admin;
+        });
+    }
+
+    private static int voters(ClusterAdmin admin, ShardId shard) {
+        return (int) admin.leader(shard).path("peers").findValuesAsText("role").stream()
+                .filter(ShardCondition.VOTING::contains)
+                .count();
     }
 
     static StripedObject find(StripedStore store, String name) throws IOException {

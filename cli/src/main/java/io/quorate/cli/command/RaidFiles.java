@@ -75,8 +75,9 @@ final class RaidFiles {
         private boolean replace;
 
         final StripedObject write(StripedStore store, InputStream content) throws IOException {
+            warnOfVoters(stripes.form().redundancy());
             Optional<StripedObject> there = replace ? store.find(name()) : Optional.empty();
-            return store.write(new NewObject(name(), stripes.form(), there), content);
+            return store.write(new NewObject(name(), stripes.form(), there, true, 0), content); // no copy stands
         }
     }
 
@@ -86,7 +87,7 @@ final class RaidFiles {
             description = {
                 "Stripes a file over nodes: over their zones, and then those that hold the least of the shard's chunks; not over spares.",
                 "",
-                "Nobody sees it before all of it is durable. If nodes fail meanwhile, it is written all the same as long as one more may be lost."
+                "Nobody sees it before all of it is durable. If a node fails meanwhile it is not written, and a file that it was to replace stays."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
@@ -200,6 +201,7 @@ final class RaidFiles {
 
         @Override
         public void run() {
+            warnOfVoters(stripes.form().redundancy());
             print(objects(store -> store.convert(find(store, name()), stripes.form())), "is converted");
         }
     }

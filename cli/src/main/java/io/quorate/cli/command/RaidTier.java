@@ -39,6 +39,7 @@ final class RaidTier extends OnObjects implements Runnable {
     @Override
     public void run() {
         Optional<TierPolicy> policy = off ? Optional.empty() : Optional.of(new TierPolicy(stripes.form(), keepBytes));
+        policy.ifPresent(wanted -> warnOfVoters(wanted.form().redundancy()));
         objects(store -> {
             store.tier(policy);
             return store;

@@ -25,7 +25,7 @@ record ShardCondition(String shard, Optional<String> stoppedBy, boolean whole, b
     static final String ILL_LEADER = "a leader with a problem";
 
     private static final String UNLED = "no leader is known";
-    private static final Set<String> VOTING = Set.of("VOTER", "WITNESS");
+    static final Set<String> VOTING = Set.of("VOTER", "WITNESS");
 
     ShardCondition {
         problems = List.copyOf(problems);

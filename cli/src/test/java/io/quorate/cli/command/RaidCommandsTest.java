@@ -104,6 +104,27 @@ class RaidCommandsTest {
 
     @Test
     @Order(1)
+    void votersAndNodesThatAreTooFewForARedundancyAreSaid() throws IOException {
+        CommandRun run = cluster.run(("raid put orders wide " + input + " --redundancy raid1:3").split(" "));
+        assertThat(run.status()).as(run.toString()).isZero();
+        assertThat(run.err())
+                .contains("warning: raid1:3 survives the loss of 2, shard orders's voters of 1: 5 voters are needed")
+                .contains("the metadata shard's voters of 1");
+        run = cluster.run(("raid put orders wide " + input + " --replace --redundancy raid5:2+1").split(" "));
+        assertThat(run.status()).as(run.toString()).isZero();
+        assertThat(run.err()).doesNotContain("warning");
+        json(ExitCode.OK, "delete orders wide --yes");
+        json(ExitCode.OK, "collect orders");
+
+        Path file = Files.writeString(
+                directory.resolve("few.yaml"),
+                "nodes: {n1: a, n2: b, n3: c}\nshards: {s: {voters: [n1, n2, n3], redundancy: 'raid5:4+1'}}\n");
+        assertThat(CommandRun.of("topology", "validate", file.toString()).out())
+                .contains("shard s: raid5:4+1 needs 5 nodes, and the topology names 3");
+    }
+
+    @Test
+    @Order(1)
     void theLeaderMeasuresWhatThereIsAndWhatIsMissing() {
         await("a look by the leader")
                 .atMost(Duration.ofSeconds(60))

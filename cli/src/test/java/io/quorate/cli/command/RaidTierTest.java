@@ -11,14 +11,18 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.NewObject;
 import io.quorate.wal.stripe.store.StripedStore;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +53,15 @@ class RaidTierTest {
         }
     }
 
+    private long bytesOfChunksByDu() throws IOException {
+        Process du = new ProcessBuilder("sh", "-c", "du -skc */chunks | tail -n 1 | cut -f 1")
+                .directory(directory.toFile())
+                .start();
+        try (BufferedReader total = du.inputReader()) {
+            return 1024 * Long.parseLong(total.readLine());
+        }
+    }
+
     private static int read(ClusterAdmin admin, Lsn from) {
         int entries = 0;
         LogSlice slice = admin.tail(EVENTS, from, Duration.ZERO);
@@ -70,6 +83,28 @@ class RaidTierTest {
                         () -> store.write(new NewObject(segment.name(), segment.form(), Optional.of(segment)), broken))
                 .hasMessageContaining("closed");
         assertThat(store.survey().objects().drafts()).isEmpty();
+        assertThat(store.find(segment.name())).contains(segment);
+    }
+
+    /** A node fails while a segment is written anew by somebody who would do with two of three copies. */
+    private void assertNotReplacedByFewerChunks(StripedStore store) throws IOException {
+        StripedObject segment = store.survey().objects().published().get(0);
+        NewObject copies = new NewObject(
+                segment.name(), new StripeForm(Redundancy.parse("raid1:3"), 1 << 20), Optional.of(segment));
+        InputStream losesAFile = new InputStream() {
+            @Override
+            public int read() throws IOException {
+                try (Stream<Path> files = Files.walk(directory.resolve("n3").resolve("chunks"))) {
+                    for (Path part : files.filter(file -> file.toString().endsWith(".part"))
+                            .toList()) {
+                        Files.delete(part);
+                    }
+                }
+                return -1;
+            }
+        };
+        assertThatThrownBy(() -> store.write(copies, new SequenceInputStream(losesAFile, store.read(segment))))
+                .hasMessageContaining("it is replaced only by all chunks");
         assertThat(store.find(segment.name())).contains(segment);
     }
 
@@ -103,6 +138,11 @@ class RaidTierTest {
                                     .isLessThan(70_000_000);
                         }
                     });
+            assertThat(bytesOfChunksByDu()
+                            / cluster.json(ExitCode.OK, "raid", "status", "events")
+                                    .path("bytes")
+                                    .asDouble())
+                    .isBetween(1.5, 1.55);
             assertThat(read(admin, first)).isEqualTo(ENTRIES);
             JsonNode slot = cluster.json(ExitCode.OK, "slots", "list", "events")
                     .path("slots")
@@ -122,6 +162,7 @@ class RaidTierTest {
                     "--yes");
             try (ClusterObjects objects = admin.objects(EVENTS)) {
                 assertConversionCanBeGivenUp(objects.store());
+                assertNotReplacedByFewerChunks(objects.store());
             }
             cluster.json(ExitCode.OK, "slots", "drop", "events", "reader", "--yes");
             await().atMost(PATIENCE).until(() -> cluster.json(ExitCode.OK, "raid", "status", "events")

@@ -29,26 +29,34 @@ public final class Weaknesses {
         Map<NodeId, String> zones = topology.zones();
         List<String> found = new ArrayList<>(of(shard, zones));
         shard.redundancy().ifPresent(redundancy -> {
-            tooFewVoters("its", shard, redundancy).ifPresent(found::add);
+            tooFewVoters("its", shard.voters(), redundancy).ifPresent(found::add);
             Optional.ofNullable(topology.shards().get(METADATA))
-                    .flatMap(metadata -> tooFewVoters("the metadata shard's", metadata, redundancy))
+                    .flatMap(metadata -> tooFewVoters("the metadata shard's", metadata.voters(), redundancy))
                     .ifPresent(found::add);
             if (zones.size() >= redundancy.width()) {
                 found.addAll(crowded("zone", redundancy, zones, zones::get));
                 found.addAll(crowded("datacentre", redundancy, zones, node -> Zones.datacentreOf(zones.get(node))));
+            } else if (!zones.isEmpty()) {
+                found.add(
+                        redundancy + " needs " + redundancy.width() + " nodes, and the topology names " + zones.size());
             }
         });
         return found;
     }
 
-    /** Chunks are of no use without the logs that say where they lie. */
-    private static Optional<String> tooFewVoters(String whose, Shard shard, Redundancy redundancy) {
+    /**
+     * Chunks are of no use without the logs that say where they lie.
+     *
+     * @param whose voters they are, as in "its voters"
+     * @return empty if they survive as many losses as the chunks
+     */
+    public static Optional<String> tooFewVoters(String whose, int voters, Redundancy redundancy) {
         int losses = redundancy.failuresSurvived();
         int needed = 2 * losses + 1;
-        return shard.voters() >= needed
+        return voters >= needed
                 ? Optional.empty()
                 : Optional.of(redundancy + " survives the loss of " + losses + ", " + whose + " voters of "
-                        + (shard.voters() - 1) / 2 + ": " + needed + " voters are needed");
+                        + (voters - 1) / 2 + ": " + needed + " voters are needed");
     }
 
     /** Where so many chunks of a stripe may come to lie that the others do not give it back. */

@@ -9,7 +9,8 @@ import java.util.Optional;
  * What is to be written.
  *
  * @param replaces the object whose place it takes; empty if there must be none of that name
- * @param whole whether it is given up if any node fails; else it is written as long as one more may be lost
+ * @param whole whether it is given up if any node fails; else it is written as long as one more may be lost, which is for who keeps a
+ *     full copy until the rest is rebuilt
  * @param bytesPerSecond of its content to write at most; 0 for no limit
  */
 public record NewObject(
@@ -23,7 +24,7 @@ public record NewObject(
         }
     }
 
-    /** One that is written as fast as it goes. */
+    /** One that is written as fast as it goes, and not {@code whole}. */
     public NewObject(String name, StripeForm form, Optional<StripedObject> replaces) {
         this(name, form, replaces, false, 0);
     }

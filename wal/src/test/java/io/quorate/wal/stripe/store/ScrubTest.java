@@ -8,12 +8,14 @@ import static io.quorate.wal.stripe.store.StoreCalls.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.topology.NodeId;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.SimulatedDisk;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.chunk.ChunkFile;
 import io.quorate.wal.stripe.chunk.ChunkFrame;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +70,24 @@ class ScrubTest {
                 .singleElement()
                 .asString()
                 .contains("a, stripe 0", "do not fit one another");
+    }
+
+    @Test
+    void aChunkThatCannotBeRepairedIsReportedWithWhatHealsIt() throws IOException {
+        StripeWorld wider = new StripeWorld(WIDTH + 1, random);
+        StripedObject object = write(wider.client(), "a", "raid6:4+2", content(random, 4 * CHUNK));
+        NodeId node = nodesOf(object).get(0);
+        try (BlockFile file = wider.disk(node).open(wider.disk(node).names().get(0))) {
+            file.write(new byte[8], 0, 8, ChunkFrame.HEADER_BYTES);
+        }
+        wider.fill(node);
+        assertThat(wider.client().scrub(0, progress -> {}).findings())
+                .anyMatch(line ->
+                        line.contains("could not be repaired") && line.contains("nodes chunks " + node + " none"));
+
+        wider.setAside(node, ChunkUse.NONE);
+        assertThat(StoreCalls.rebuild(wider.client()).seats()).isOne();
+        assertThat(wider.client().scrub(0, progress -> {}).findings()).isEmpty();
     }
 
     @Test

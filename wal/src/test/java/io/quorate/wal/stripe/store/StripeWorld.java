@@ -286,7 +286,8 @@ final class StripeWorld {
         if (node.down) {
             return unreachable();
         }
-        if (node.full && (request.operation() == Operation.WRITE || request.operation() == Operation.BEGIN)) {
+        if (node.full
+                && Set.of(Operation.BEGIN, Operation.WRITE, Operation.REPAIR).contains(request.operation())) {
             return CompletableFuture.failedFuture(new ChunkException(Problem.DISK, "no room"));
         }
         Bytes header = request.encodeHeader();

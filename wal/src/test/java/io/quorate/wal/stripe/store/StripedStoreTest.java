@@ -29,6 +29,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StripedStoreTest {
@@ -214,6 +215,30 @@ class StripedStoreTest {
             assertThat(object.held()).hasSize(6 - lost);
             world.stop(new NodeId("n6"));
             assertThat(read(world.client(), "a")).isEqualTo(content);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raid1:3, 2", "raid1:2, 2", "raid10:3x2, 6", "raid10:2x3, 5"})
+    void copiesAreAcknowledgedWhileAnyOneMoreNodeMayBeLost(String redundancy, int needed) throws IOException {
+        int width = StoreCalls.form(redundancy).redundancy().width();
+        byte[] content = content(random, 150_000);
+        for (int left = needed; left >= needed - 1; left--) {
+            StripeWorld world = new StripeWorld(width, random);
+            for (int node = left + 1; node <= width; node++) {
+                world.fill(new NodeId("n" + node));
+            }
+            if (left < needed) {
+                assertThatThrownBy(() -> write(world.client(), "a", redundancy, content))
+                        .hasMessageContaining(redundancy + " needs " + needed + " at least");
+                return;
+            }
+            assertThat(write(world.client(), "a", redundancy, content).held()).hasSize(needed);
+            for (NodeId node : world.all().stream().sorted().limit(needed).toList()) {
+                world.stop(node);
+                assertThat(read(world.client(), "a")).isEqualTo(content);
+                world.start(node);
+            }
         }
     }
 
