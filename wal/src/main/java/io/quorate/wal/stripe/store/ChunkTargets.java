@@ -27,7 +27,7 @@ final class ChunkTargets {
     private static final int MOST_UNDER_WAY = 8;
     private static final int LEAST_UNDER_WAY = 2;
     /** To all places together, as far as those bounds allow. */
-    private static final int BYTES_UNDER_WAY = 12 << 20;
+    private static final int BYTES_UNDER_WAY = 24 << 20;
 
     private final ChunkNodes nodes;
     /** By seat: those that have not failed. */
