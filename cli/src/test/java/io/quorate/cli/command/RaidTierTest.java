@@ -104,7 +104,8 @@ class RaidTierTest {
             }
         };
         assertThatThrownBy(() -> store.write(copies, new SequenceInputStream(losesAFile, store.read(segment))))
-                .hasMessageContaining("it is replaced only by all chunks");
+                .hasMessageContaining("2 of 3 nodes are left, and raid1:3 needs 3 at least");
+        assertThat(store.survey().objects().drafts()).isEmpty();
         assertThat(store.find(segment.name())).contains(segment);
     }
 

@@ -9,11 +9,9 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.stripe.ColdSegment;
-import io.quorate.wal.stripe.Draft;
 import io.quorate.wal.stripe.StripeCommand;
 import io.quorate.wal.stripe.StripeCommand.Begin;
 import io.quorate.wal.stripe.StripeCommand.Delete;
-import io.quorate.wal.stripe.StripeCommand.Publish;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import java.io.ByteArrayOutputStream;
@@ -80,12 +78,6 @@ final class ObjectOperations {
                     "'" + command.name() + "' is the shard's own log, or would be taken for it: names that begin with '"
                             + ColdSegment.PREFIX + "' are not for others");
         }
-        if (weakensLog(command, shard.objects())) {
-            throw new AdminException(
-                    "REFUSED",
-                    "'" + command.name()
-                            + "' is the shard's own log: it is replaced only by all chunks of another form");
-        }
         long lsn = VersionOperations.committed(
                 shard.changeObject(command, timeout).join(), "object " + command.name() + " was changed");
         return DescriptorJson.object().put("lsn", lsn);
@@ -100,16 +92,6 @@ final class ObjectOperations {
         boolean makesOrRemoves =
                 removes || command instanceof Begin begin && begin.replaces().equals(Lsn.ZERO);
         return makesOrRemoves && command.name().startsWith(ColdSegment.PREFIX);
-    }
-
-    /** Members may have let go of their copies. */
-    private static boolean weakensLog(StripeCommand command, Listing objects) {
-        return command instanceof Publish publish
-                && publish.name().startsWith(ColdSegment.PREFIX)
-                && objects.drafts().stream()
-                        .map(Draft::object)
-                        .anyMatch(draft -> draft.version().equals(publish.version())
-                                && publish.held().size() < draft.seats().size());
     }
 
     /** A later life of a shard has objects of its own: who still means the earlier one changes nothing. */

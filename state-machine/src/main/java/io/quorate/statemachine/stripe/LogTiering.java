@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogTiering {
     private static final Logger log = LoggerFactory.getLogger(LogTiering.class);
-    /** If more wait, all go without a limit: or a shard that is written faster than that would fill the disks with copies. */
+    /** If more wait, all go without a limit for that turn: or a shard that is written faster than that would fill the disks with copies. */
     private static final int MOST_WAITING = 4;
     /** Moved at once then: one is sent while another is checked, begun or synced. */
     private static final int AT_ONCE = 2;
@@ -104,7 +104,9 @@ final class LogTiering {
             await(last);
             return begun > 0 && begun < segments.size();
         } finally {
-            threads.shutdownNow(); // one behind a failure gives up at its next read
+            // one behind a failure gives up at its next read; an interrupt could reach Ratis, which closes the replica
+            // for it
+            threads.shutdown();
         }
     }
 

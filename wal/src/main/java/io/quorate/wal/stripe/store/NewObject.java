@@ -1,5 +1,6 @@
 package io.quorate.wal.stripe.store;
 
+import io.quorate.wal.stripe.ColdSegment;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
 import java.util.Objects;
@@ -10,7 +11,7 @@ import java.util.Optional;
  *
  * @param replaces the object whose place it takes; empty if there must be none of that name
  * @param whole whether it is given up if any node fails; else it is written as long as one more may be lost, which is for who keeps a
- *     full copy until the rest is rebuilt
+ *     full copy until the rest is rebuilt. A segment of the log is always written whole
  * @param bytesPerSecond of its content to write at most; 0 for no limit
  */
 public record NewObject(
@@ -30,6 +31,9 @@ public record NewObject(
     }
 
     int leastNodes() {
-        return whole ? form.redundancy().width() : form.redundancy().chunksToAcknowledge();
+        // members let go of their copies of log
+        return whole || name.startsWith(ColdSegment.PREFIX)
+                ? form.redundancy().width()
+                : form.redundancy().chunksToAcknowledge();
     }
 }
