@@ -136,7 +136,7 @@ class LogTieringTest {
     }
 
     private void flipABitOfTheFirst() throws IOException {
-        try (Stream<Path> files = Files.walk(cluster.nodes.directory("n1"));
+        try (Stream<Path> files = Files.walk(cluster.nodes.directory("n1").resolve("committed"));
                 RandomAccessFile first = new RandomAccessFile(
                         files.filter(file -> file.toString().endsWith(".wal"))
                                 .sorted()
