@@ -2,12 +2,8 @@ package io.quorate.topology.layout;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
-/** Redundancies and members for tests. */
+/** Redundancies for tests. */
 final class Layouts {
     private Layouts() {}
 
@@ -32,12 +28,5 @@ final class Layouts {
         } catch (IllegalArgumentException noSuchLevel) {
             // RedundancyTest says which there are
         }
-    }
-
-    /** Members n01, n02 and so on. */
-    static Set<String> members(int count) {
-        return IntStream.rangeClosed(1, count)
-                .mapToObj("n%02d"::formatted)
-                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -5,7 +5,6 @@ import io.quorate.topology.layout.StripeLayout;
 import io.quorate.wal.log.Lsn;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
 
 /**
  * How an object is cut into stripes: each has {@link Redundancy#data()} times {@code chunkBytes} of it, the last one the rest. Its chunks are
@@ -65,7 +64,6 @@ public record StripeForm(Redundancy redundancy, int chunkBytes) {
      * from object to object.
      */
     public List<Integer> seats(Lsn version, long stripe) {
-        List<Integer> all = IntStream.range(0, redundancy.width()).boxed().toList();
-        return new StripeLayout<>(redundancy, 0, all).members(version.value() + stripe);
+        return new StripeLayout(redundancy).seats(version.value() + stripe);
     }
 }
