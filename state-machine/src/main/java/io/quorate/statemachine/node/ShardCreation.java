@@ -8,15 +8,12 @@ import io.quorate.topology.ShardId;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Creates a shard, waits until it has a leader, and lets its log begin with the newest version that all members have. Blocking. */
 final class ShardCreation {
     /** A majority has a leader before all members have opened the shard: so long the others are waited for. */
     private static final Duration STRAGGLERS = Duration.ofSeconds(5);
-
-    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final ClusterCalls calls;
     private final ClusterAdmin admin;
@@ -59,18 +56,25 @@ final class ShardCreation {
     /** The log begins with the oldest version that its members may have; where all answer, it goes on with the newest. */
     private void beginAtNewestVersion(ShardId shard) {
         JsonNode survey = admin.surveyVersions(shard);
-        long end = System.nanoTime() + STRAGGLERS.toNanos();
-        while (!survey.path("silent").isEmpty() && System.nanoTime() - end < 0) {
-            LockSupport.parkNanos(PAUSE.toNanos());
-            survey = admin.surveyVersions(shard);
+        if (!isWhole(survey)) {
+            progress.accept("shard " + shard + " waits for members that have not opened it yet");
+            survey = Attempts.settled(
+                    System.nanoTime() + STRAGGLERS.toNanos(),
+                    "members of shard " + shard,
+                    () -> admin.surveyVersions(shard),
+                    ShardCreation::isWhole);
         }
         boolean older = !survey.path("newest").equals(survey.path("versions"));
-        if (older && survey.path("silent").isEmpty()) {
+        if (older && isWhole(survey)) {
             admin.upgradeShard(shard, OptionalInt.empty(), false);
         } else if (older) {
             progress.accept(
                     "shard " + shard + " begins with an older version, since not all of its members answer yet; "
                             + "raise it with 'quorate shards upgrade'");
         }
+    }
+
+    private static boolean isWhole(JsonNode survey) {
+        return survey.path("silent").isEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.awaitility.Awaitility;
@@ -99,6 +101,41 @@ class UpgradeTest {
                         });
                 append(nodes, late);
             }
+        }
+    }
+
+    /** Found when a new shard refused striped files: a majority had a leader before the third member had opened it. */
+    @Test
+    void aShardBeginsWithTheNewestVersionAlthoughAMemberIsLate() throws IOException {
+        ShardId shard = new ShardId("waited");
+        try (Nodes nodes = new Nodes(directory, node -> new VersionedCounter(Build.NEW))) {
+            for (String node : List.of("n1", "n2", "n3")) {
+                nodes.start(node);
+            }
+            Consumer<String> lateMember = line -> {
+                if (line.contains("waits for members")) {
+                    startAndAwait(nodes, "n3", shard);
+                }
+            };
+            try (ClusterAdmin admin =
+                    new ClusterAdmin(nodes.addresses(), Optional.empty(), Nodes.PATIENCE, lateMember)) {
+                admin.init(3);
+                nodes.stop("n3");
+                admin.createShard(
+                        shard, VersionedCounter.NAME, List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")), 3);
+                assertThat(applyVersion(admin, shard)).isEqualTo(2);
+            }
+        }
+    }
+
+    private static void startAndAwait(Nodes nodes, String node, ShardId shard) {
+        assertThatCode(() -> nodes.start(node)).doesNotThrowAnyException();
+        try (ClusterAdmin admin = nodes.admin()) {
+            Awaitility.await(node + " answers for the shard")
+                    .atMost(Nodes.PATIENCE)
+                    .until(() -> admin.upgradeShard(shard, OptionalInt.of(2), true)
+                            .path("objections")
+                            .isEmpty());
         }
     }
 
