@@ -104,9 +104,9 @@ final class Envelope {
 
     private static void checkCrc(Bytes message, int framesLength, int stored) {
         CRC32C crc = new CRC32C();
-        crc.update(message.slice(0, CRC_AT).buffer());
+        message.slice(0, CRC_AT).addTo(crc);
         crc.update(new byte[4], 0, 4);
-        crc.update(message.slice(HEADER_BYTES, framesLength).buffer());
+        message.slice(HEADER_BYTES, framesLength).addTo(crc);
         if ((int) crc.getValue() != stored) {
             throw new CorruptFormatException(
                     String.format("message: checksum %08x, computed %08x", stored, (int) crc.getValue()));

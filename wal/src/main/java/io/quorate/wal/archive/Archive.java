@@ -124,7 +124,7 @@ public final class Archive {
         /** @param object records, one behind the other */
         public void put(Bytes object) throws IOException {
             putObject(ArchivePiece.objectName(kind, name, objects), object);
-            crc.update(object.buffer());
+            object.addTo(crc);
             bytes += object.length();
             objects++;
         }
@@ -299,7 +299,7 @@ public final class Archive {
             } catch (java.nio.file.NoSuchFileException e) {
                 throw new ArchiveDamagedException(piece.object(i), "it is not there");
             }
-            crc.update(object.buffer());
+            object.addTo(crc);
             List<LogRecord> records = new ArrayList<>();
             try {
                 for (int at = 0; at < object.length(); ) {

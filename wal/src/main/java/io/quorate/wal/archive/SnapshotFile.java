@@ -127,7 +127,7 @@ public final class SnapshotFile implements ArchiveStore {
             Bytes record = LogRecord.sessionless(EntryKind.STATE, part.encode(Compression.LZ4))
                     .encoded();
             out.writeBytes(record.toArray());
-            crc.update(record.buffer());
+            record.addTo(crc);
             bytes += record.length();
             ofObject += record.length();
             if (ofObject >= OBJECT_BYTES || part.last()) {
