@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
             "",
             "Starts as many node processes as a stripe has chunks, and first writes the log of all rounds to three of them, 64 MiB for each"
                     + " segment: that takes most of the time, and some four times its size on disk. The nodes share this machine and its"
-                    + " disk, so the disk is measured in turn."
+                    + " disk, so the disk is measured in turn: alone, and while the segments are read."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,

@@ -87,14 +87,19 @@ public final class NodeProcesses implements AutoCloseable {
         return addresses;
     }
 
+    /** Where a node keeps its data. */
+    public Path dataDirectory(int node) {
+        return processes.directory().resolve(name(node) + "-data");
+    }
+
     /** Starts a node; {@link #awaitListening} waits for it. */
     public ChildProcess launch(int node) throws IOException {
         Path directory = processes.directory();
         Path file = directory.resolve(name(node) + ".yaml");
         Files.writeString(
                 file,
-                "node: " + name(node) + "\nlisten: " + address(node) + "\ndataDirectory: " + name(node) + "-data\n"
-                        + settings);
+                "node: " + name(node) + "\nlisten: " + address(node) + "\ndataDirectory: "
+                        + dataDirectory(node).getFileName() + "\n" + settings);
         return processes.start(tuning.apply(new JavaProcessSpec(
                 name(node),
                 MAIN,

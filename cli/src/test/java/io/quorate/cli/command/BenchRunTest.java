@@ -120,6 +120,7 @@ class BenchRunTest {
                         .out());
         assertThat(report.path("stored")).singleElement().matches(rate -> rate.asDouble() > 0);
         assertThat(report.path("storedToDisk").asDouble()).isPositive();
+        assertThat(report.path("copiedToDisk").asDouble()).isPositive();
         assertThatNothingIsLeftBut();
     }
 

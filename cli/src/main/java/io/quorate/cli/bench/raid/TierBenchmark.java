@@ -20,6 +20,7 @@ import io.quorate.wal.stripe.TierPolicy;
 import io.quorate.wal.stripe.store.NewObject;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,11 +28,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Sealed segments of a shard's log, moved to stripes by its leader. The log is written first, and held by a slot; in each round the policy
  * leaves less of it as copies. The time is taken from outside: from the last look at which no segment was begun until one at which the last is
- * published. That leaves out most of the leader's check of the first segment, and none of the others. The disk is measured in turn, with as many bytes.
+ * published. That leaves out most of the leader's check of the first segment, and none of the others.
+ *
+ * <p>The disk is measured in turn, with as many bytes: once alone, and once while a follower's copy of the round's segments is read. The
+ * second is the most that any program can make of the round, whether the system still has the segments in memory or not.
  */
 public final class TierBenchmark {
     private static final ShardId SHARD = new ShardId("bench");
@@ -87,7 +92,7 @@ public final class TierBenchmark {
             admin.changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, "bench"));
             int sealed = fill(admin, nodes.addresses(VOTERS));
             try (ClusterObjects objects = admin.objects(SHARD)) {
-                return measure(objects, directory, sealed);
+                return measure(objects, directory, sealed, followersCopy(admin, nodes));
             }
         }
     }
@@ -114,36 +119,61 @@ public final class TierBenchmark {
         return admin.slots(SHARD).path("slots").path(0).path("heldBytes").asLong();
     }
 
-    private TierReport measure(ClusterObjects objects, Path directory, int sealed)
+    /** Its files, oldest first: as old as the leader's, and read by nobody else. */
+    private static List<Path> followersCopy(ClusterAdmin admin, NodeProcesses nodes) throws IOException {
+        boolean firstLeads = admin.leader(SHARD).path("address").asText().equals(nodes.address(1));
+        try (Stream<Path> files =
+                Files.walk(nodes.dataDirectory(firstLeads ? 2 : 1).resolve("committed"))) {
+            return files.filter(file -> file.toString().endsWith(".wal"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private TierReport measure(ClusterObjects objects, Path directory, int sealed, List<Path> copy)
             throws IOException, InterruptedException {
         warmUp(objects.store());
         List<Double> disk = new ArrayList<>();
+        List<Double> copied = new ArrayList<>();
         List<Double> stored = new ArrayList<>();
         List<Double> busy = new ArrayList<>();
-        int width = form.redundancy().width();
-        long seatBytes = extent.segments * form.seatBytes(SEGMENT_BYTES);
         for (int round = 1; round <= extent.practice + extent.rounds; round++) {
             int moved = round * extent.segments;
             long copies = Math.max(0, (sealed - moved) * SEGMENT_BYTES - SEGMENT_BYTES / 2);
+            copied.add(plainly(
+                    directory,
+                    copy.stream()
+                            .skip(objects.list().published().size())
+                            .limit(extent.segments)
+                            .toList()));
             Round measured = move(objects, new TierPolicy(form, copies), moved);
             stored.add(measured.megabytesPerSecond);
             busy.add(measured.busyCores);
-            Thread.sleep(REST.toMillis());
-            disk.add(width * seatBytes / 1e6 / PlainFile.secondsToWrite(directory, seatBytes, width));
+            disk.add(plainly(directory, List.of()));
             progress.accept(String.format(
-                    "%s: %.0f MB/s of chunks, the disk %.0f",
+                    "%s: %.0f MB/s of chunks, the disk %.0f, beside reading %.0f",
                     round <= extent.practice ? "warm-up" : "round " + (round - extent.practice) + "/" + extent.rounds,
                     stored.get(round - 1),
-                    disk.get(round - 1)));
+                    disk.get(round - 1),
+                    copied.get(round - 1)));
         }
         return new TierReport(
                 form.redundancy().toString(),
                 extent.valueBytes,
                 extent.segments,
                 disk.subList(extent.practice, disk.size()),
+                copied.subList(extent.practice, copied.size()),
                 stored.subList(extent.practice, stored.size()),
                 stored.subList(0, extent.practice),
                 Median.of(busy.subList(extent.practice, busy.size())));
+    }
+
+    /** Megabytes a second that plain files take of as many bytes as a round's chunks have, while some files are read. */
+    private double plainly(Path directory, List<Path> sources) throws IOException, InterruptedException {
+        int width = form.redundancy().width();
+        long seatBytes = extent.segments * form.seatBytes(SEGMENT_BYTES);
+        Thread.sleep(REST.toMillis());
+        return width * seatBytes / 1e6 / PlainFile.secondsToWrite(directory, seatBytes, width, sources);
     }
 
     /** With files, since a segment is moved only once; every other one in small chunks, for which code is run more often. */

@@ -12,6 +12,7 @@ import java.util.Locale;
  * @param valueBytes of each entry in the log
  * @param segments moved in each round, or one more
  * @param disk what the disk takes in as many files as there are chunks in a stripe: chunks and parity have to go there
+ * @param copied the same while the segments are read, and nothing else is done with them
  * @param stored chunks and parity that the leader wrote, up to the commit of the last segment
  * @param warmup the same in the rounds before, in the first of which the leader's own code is cold
  * @param busyCores of the whole machine while segments were moved, median; 0 where the system does not tell
@@ -21,11 +22,13 @@ public record TierReport(
         int valueBytes,
         int segments,
         List<Double> disk,
+        List<Double> copied,
         List<Double> stored,
         List<Double> warmup,
         double busyCores) {
     public TierReport {
         disk = List.copyOf(disk);
+        copied = List.copyOf(copied);
         stored = List.copyOf(stored);
         warmup = List.copyOf(warmup);
     }
@@ -36,16 +39,24 @@ public record TierReport(
         return Median.of(stored) / Median.of(disk);
     }
 
+    /** Medians. */
+    @JsonProperty
+    public double copiedToDisk() {
+        return Median.of(copied) / Median.of(disk);
+    }
+
     /** For people. */
     public String text() {
         return RaidReport.line("disk", disk)
+                + RaidReport.line("  beside reading", copied)
                 + RaidReport.line("chunks written", stored)
                 + RaidReport.line("  warming up", warmup)
                 + String.format(
                         Locale.ROOT,
-                        "chunks to disk %.2f, with %.2f of %d cores busy",
+                        "chunks to disk %.2f, with %.2f of %d cores busy; reading and writing alone %.2f",
                         storedToDisk(),
                         busyCores,
-                        Runtime.getRuntime().availableProcessors());
+                        Runtime.getRuntime().availableProcessors(),
+                        copiedToDisk());
     }
 }
