@@ -77,7 +77,7 @@ final class RaidFiles {
         final StripedObject write(StripedStore store, InputStream content) throws IOException {
             warnOfVoters(stripes.form().redundancy());
             Optional<StripedObject> there = replace ? store.find(name()) : Optional.empty();
-            return store.write(new NewObject(name(), stripes.form(), there, true, 0), content); // no copy stands
+            return store.write(new NewObject(name(), stripes.form(), there), content);
         }
     }
 

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.node.ConfigFile;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -129,13 +128,7 @@ class DemoCommandTest {
         CommandRun run = CommandRun.of(
                 "demo", "raid", "--keep", "--timeout", PATIENCE, "--input", "" + file, "--directory", "" + place);
         assertThat(run.status()).as(run.toString()).isZero();
-        Process du = new ProcessBuilder("sh", "-c", "du -skc */chunks | tail -n 1 | cut -f 1")
-                .directory(place.toFile())
-                .start();
-        try (BufferedReader total = du.inputReader()) {
-            assertThat(1024.0 * Long.parseLong(total.readLine()) / Files.size(file))
-                    .isBetween(1.5, 1.55);
-        }
+        assertThat((double) DiskUsage.ofChunks(place) / Files.size(file)).isBetween(1.5, 1.55);
     }
 
     /** Somebody else writes to the shard meanwhile: voters then hold what was never sent. */

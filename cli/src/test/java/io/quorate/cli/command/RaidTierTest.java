@@ -19,7 +19,6 @@ import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.NewObject;
 import io.quorate.wal.stripe.store.StripedStore;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -53,15 +52,6 @@ class RaidTierTest {
         }
     }
 
-    private long bytesOfChunksByDu() throws IOException {
-        Process du = new ProcessBuilder("sh", "-c", "du -skc */chunks | tail -n 1 | cut -f 1")
-                .directory(directory.toFile())
-                .start();
-        try (BufferedReader total = du.inputReader()) {
-            return 1024 * Long.parseLong(total.readLine());
-        }
-    }
-
     private static int read(ClusterAdmin admin, Lsn from) {
         int entries = 0;
         LogSlice slice = admin.tail(EVENTS, from, Duration.ZERO);
@@ -90,7 +80,8 @@ class RaidTierTest {
     private void assertNotReplacedByFewerChunks(StripedStore store) throws IOException {
         StripedObject segment = store.survey().objects().published().get(0);
         NewObject copies = new NewObject(
-                segment.name(), new StripeForm(Redundancy.parse("raid1:3"), 1 << 20), Optional.of(segment));
+                        segment.name(), new StripeForm(Redundancy.parse("raid1:3"), 1 << 20), Optional.of(segment))
+                .besideACopy();
         InputStream losesAFile = new InputStream() {
             @Override
             public int read() throws IOException {
@@ -139,7 +130,7 @@ class RaidTierTest {
                                     .isLessThan(70_000_000);
                         }
                     });
-            assertThat(bytesOfChunksByDu()
+            assertThat(DiskUsage.ofChunks(directory)
                             / cluster.json(ExitCode.OK, "raid", "status", "events")
                                     .path("bytes")
                                     .asDouble())

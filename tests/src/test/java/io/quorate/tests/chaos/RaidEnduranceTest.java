@@ -159,7 +159,7 @@ class RaidEnduranceTest {
             with(
                     admin,
                     store -> store.write(
-                            new NewObject(name, form, Optional.empty()),
+                            new NewObject(name, form, Optional.empty()).besideACopy(),
                             new BufferedInputStream(new Content(name, length))));
             files.put(name, length);
             if (files.size() > MOST_FILES) {

@@ -25,9 +25,14 @@ public record NewObject(
         }
     }
 
-    /** One that is written as fast as it goes, and not {@code whole}. */
+    /** One that is written as fast as it goes, and {@code whole}. */
     public NewObject(String name, StripeForm form, Optional<StripedObject> replaces) {
-        this(name, form, replaces, false, 0);
+        this(name, form, replaces, true, 0);
+    }
+
+    /** The same, but not {@code whole}: for who keeps a full copy until what failed nodes lack is rebuilt. */
+    public NewObject besideACopy() {
+        return new NewObject(name, form, replaces, false, bytesPerSecond);
     }
 
     int leastNodes() {

@@ -58,8 +58,8 @@ public final class StripedStore {
     /**
      * Writes an object on the nodes that hold the least of this shard, and are not set aside.
      *
-     * @return where it lies: on {@link Redundancy#chunksToAcknowledge()} nodes at least, durably; what nodes lack that failed meanwhile is
-     *     to be rebuilt
+     * @return where it lies, durably: on all of its nodes, or {@link NewObject#besideACopy()} on {@link Redundancy#chunksToAcknowledge()}
+     *     at least; what nodes lack that failed meanwhile is to be rebuilt
      * @throws RefusedException if there is another one, or somebody else began one of that name meanwhile
      * @throws TooFewNodesException if too few nodes answer, or too many failed; nothing is left of the object
      * @throws IOException if the content cannot be read, or it is not known whether the object was published
@@ -102,7 +102,7 @@ public final class StripedStore {
      */
     public StripedObject convert(StripedObject object, StripeForm form) throws IOException {
         try (InputStream content = read(object)) {
-            return write(new NewObject(object.name(), form, Optional.of(object), true, 0), content);
+            return write(new NewObject(object.name(), form, Optional.of(object)), content);
         }
     }
 

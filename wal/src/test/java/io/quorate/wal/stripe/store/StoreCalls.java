@@ -30,7 +30,9 @@ final class StoreCalls {
     }
 
     static StripedObject write(StripedStore store, String name, String redundancy, byte[] content) throws IOException {
-        return store.write(new NewObject(name, form(redundancy), Optional.empty()), new ByteArrayInputStream(content));
+        return store.write(
+                new NewObject(name, form(redundancy), Optional.empty()).besideACopy(),
+                new ByteArrayInputStream(content));
     }
 
     static byte[] read(StripedStore store, String name) throws IOException {

@@ -139,7 +139,8 @@ final class StripeLife {
         Set<Optional<String>> both = new HashSet<>(before);
         both.add(Optional.of(mark(content)));
         possible.put(name, both);
-        if (perhapsDying(store -> store.write(new NewObject(name, form, there), new ByteArrayInputStream(content)))) {
+        if (perhapsDying(store ->
+                store.write(new NewObject(name, form, there).besideACopy(), new ByteArrayInputStream(content)))) {
             possible.put(name, Set.of(Optional.of(mark(content))));
         }
     }

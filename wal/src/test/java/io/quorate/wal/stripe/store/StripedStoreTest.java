@@ -20,11 +20,13 @@ import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.StripedObjects;
 import io.quorate.wal.stripe.store.StripeWorld.Death;
 import io.quorate.wal.stripe.store.Survey.Condition;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -216,6 +218,17 @@ class StripedStoreTest {
             world.stop(new NodeId("n6"));
             assertThat(read(world.client(), "a")).isEqualTo(content);
         }
+    }
+
+    @Test
+    void withoutACopyAnObjectIsAcknowledgedOnlyWithAllChunks() {
+        StripeWorld world = new StripeWorld(6, random);
+        world.disk(new NodeId("n1")).losePowerAt(5);
+        NewObject alone = new NewObject("a", StoreCalls.form("raid6:4+2"), Optional.empty());
+        assertThatThrownBy(() -> world.client().write(alone, new ByteArrayInputStream(content(random, 150_000))))
+                .isInstanceOf(TooFewNodesException.class)
+                .hasMessageContaining("5 of 6 nodes are left, and raid6:4+2 needs 6 at least");
+        assertThat(world.objects()).isEqualTo(StripedObjects.Listing.EMPTY);
     }
 
     @ParameterizedTest
