@@ -6,6 +6,9 @@ package io.quorate.topology;
  * @param value 1 to 63 lower-case letters, digits or dashes
  */
 public record ShardId(String value) implements Comparable<ShardId> {
+    /** The cluster's own shard, which knows all others and the nodes. */
+    public static final ShardId METADATA = new ShardId("meta");
+
     public ShardId {
         Names.check("shard", value);
     }

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 /** What commands on the striped objects of a shard have in common. */
 abstract class OnObjects extends OnOneShard {
     private static final long TOLD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final ShardId METADATA = new ShardId("meta");
 
     /** Something done with objects. */
     interface Work<T> {
@@ -48,7 +47,8 @@ abstract class OnObjects extends OnOneShard {
         cluster().admin(output()::progress, admin -> {
             Stream.of(
                             Weaknesses.tooFewVoters("shard " + shard() + "'s", voters(admin, shard()), redundancy),
-                            Weaknesses.tooFewVoters("the metadata shard's", voters(admin, METADATA), redundancy))
+                            Weaknesses.tooFewVoters(
+                                    "the metadata shard's", voters(admin, ShardId.METADATA), redundancy))
                     .flatMap(Optional::stream)
                     .forEach(line -> output().note("warning: " + line + " ('quorate peers add')"));
             return admin;

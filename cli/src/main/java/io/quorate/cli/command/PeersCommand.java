@@ -70,7 +70,7 @@ final class PeersCommand extends CommandGroup {
                         peer.path("role").asText(),
                         leads ? ", leads" : ""));
             }
-            if (shard.value().equals("meta")) {
+            if (shard.equals(ShardId.METADATA)) {
                 MetadataVoters.warn(
                         Collections.frequency(leader.path("peers").findValuesAsText("role"), "VOTER"), output);
             }

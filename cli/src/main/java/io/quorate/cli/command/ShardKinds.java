@@ -3,10 +3,10 @@ package io.quorate.cli.command;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 
 /** Which commands go with which application: what one application's command writes, another could not read. Pure. */
 final class ShardKinds {
-    private static final String METADATA = "meta";
 
     private ShardKinds() {}
 
@@ -23,10 +23,11 @@ final class ShardKinds {
     /** Refuses the cluster's own shard, too. */
     static void requireWritable(ShardDescriptor shard, String application) {
         require(shard, application);
-        if (shard.shard().value().equals(METADATA)) {
+        if (shard.shard().equals(ShardId.METADATA)) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "shard " + METADATA + " is the cluster's own: 'quorate shards' and 'quorate peers' change it");
+                    "shard " + ShardId.METADATA
+                            + " is the cluster's own: 'quorate shards' and 'quorate peers' change it");
         }
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterLook;
+import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -135,7 +136,7 @@ final class StatusCommand implements Callable<Integer> {
     private static OptionalInt metadataVoters(List<JsonNode> nodes) {
         for (JsonNode node : nodes) {
             for (JsonNode shard : node.path("shards")) {
-                if (shard.path("shard").asText().equals("meta")
+                if (shard.path("shard").asText().equals(ShardId.METADATA.value())
                         && shard.path("leads").asBoolean()) {
                     return OptionalInt.of(
                             Collections.frequency(shard.path("peers").findValuesAsText("role"), "VOTER"));

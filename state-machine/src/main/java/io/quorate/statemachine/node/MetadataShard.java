@@ -34,7 +34,7 @@ import java.util.function.Consumer;
  * compare-and-set. Used on its leader; elsewhere calls are refused with the leader's name. Blocking.
  */
 final class MetadataShard {
-    static final ShardId ID = new ShardId("meta");
+    static final ShardId ID = ShardId.METADATA;
     static final String APPLICATION = "kv";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

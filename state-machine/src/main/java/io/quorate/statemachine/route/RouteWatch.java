@@ -154,7 +154,7 @@ final class RouteWatch {
 
     /** @throws ReadUnavailableException if the metadata cannot be read */
     void look(Duration patience) {
-        Bytes answer = client.shard(Router.METADATA)
+        Bytes answer = client.shard(ShardId.METADATA)
                 .queryAndWait(query, ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY, patience)
                 .value();
         Optional<KvEntry> found = ((KvResult.Found) KvResult.decode(answer)).entry();

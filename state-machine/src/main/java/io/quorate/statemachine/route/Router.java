@@ -20,7 +20,6 @@ import java.util.Optional;
  * (EVENTUAL, SESSION) may go by a route as old as that. Where the cluster's metadata cannot be read the route that is known stays in use.
  */
 public final class Router {
-    static final ShardId METADATA = new ShardId("meta");
 
     private final QuorateClient client;
     private final String name;
@@ -82,7 +81,7 @@ public final class Router {
     }
 
     Duration defaultTimeout() {
-        return client.shard(METADATA).defaultTimeout();
+        return client.shard(ShardId.METADATA).defaultTimeout();
     }
 
     /** What is said of a key that no shard holds. */

@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
 
 /** What a shard would not survive, though more nodes or other places for them would help. Pure. */
 public final class Weaknesses {
-    private static final ShardId METADATA = new ShardId("meta");
 
     private Weaknesses() {}
 
@@ -30,7 +29,7 @@ public final class Weaknesses {
         List<String> found = new ArrayList<>(of(shard, zones));
         shard.redundancy().ifPresent(redundancy -> {
             tooFewVoters("its", shard.voters(), redundancy).ifPresent(found::add);
-            Optional.ofNullable(topology.shards().get(METADATA))
+            Optional.ofNullable(topology.shards().get(ShardId.METADATA))
                     .flatMap(metadata -> tooFewVoters("the metadata shard's", metadata.voters(), redundancy))
                     .ifPresent(found::add);
             if (zones.size() >= redundancy.width()) {
