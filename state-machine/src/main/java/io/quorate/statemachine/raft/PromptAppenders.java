@@ -60,6 +60,9 @@ public final class PromptAppenders implements RpcType {
         /** A quiet follower's sender sleeps for as long; it is woken where it is needed earlier. */
         private static final long SLEEP_MILLIS = 5_000;
 
+        /** After so long without an acknowledgement, and none to come, the last entry is sent again. */
+        private static final long AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
         /** A request of this size is not made cheaper by more entries; and who is far behind gets no others, so is never held back. */
         private static final int LARGE_BYTES = 256 << 10;
 
@@ -84,6 +87,10 @@ public final class PromptAppenders implements RpcType {
         private volatile long toldIndex = -1;
         /** The follower needs a checkpoint, and may not be sent one: see {@link Witnesses#inPlaceOf}. */
         private volatile boolean withheld;
+        /** The last entry that was sent, and when. Used by the sender's thread alone. */
+        private long sentIndex = -1;
+
+        private long sentNanos;
         /** As last seen; guarded by this. */
         private Thrift.Progress progress = new Thrift.Progress(-1, System.nanoTime());
 
@@ -225,6 +232,7 @@ public final class PromptAppenders implements RpcType {
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
+            repeatWhatIsNotAcknowledged();
             long next = getFollower().getNextIndex();
             long committed = getRaftLog().getLastCommittedIndex();
             boolean pending = hasPendingDataRequests(); // a heartbeat that may overtake entries tells of no commit
@@ -239,12 +247,31 @@ public final class PromptAppenders implements RpcType {
             int entries = request.getEntriesCount();
             if (entries > 0) {
                 boolean small = request.getSerializedSize() < Math.min(LARGE_BYTES, requestBytes / 2);
-                heldUntilNanos = System.nanoTime() + (small ? senders.delayNanos() : 0);
+                sentIndex = request.getEntries(entries - 1).getIndex();
+                sentNanos = System.nanoTime();
+                heldUntilNanos = sentNanos + (small ? senders.delayNanos() : 0);
             }
             if (entries > 0 || !pending) {
                 toldIndex = Math.min(committed, next - 1 + entries);
             }
             return request;
+        }
+
+        /**
+         * Where a connection breaks, Ratis (3.3.0) sends again only what the follower lacks, and learns of a match by no heartbeat. An
+         * acknowledgement that is lost is so made up for only by that of a later entry; and behind the first of a term there is none until that is
+         * committed.
+         */
+        private void repeatWhatIsNotAcknowledged() {
+            FollowerInfo follower = getFollower();
+            boolean lost =
+                    sentIndex > Math.max(follower.getMatchIndex(), getRaftLog().getLastCommittedIndex())
+                            && !hasPendingDataRequests()
+                            && !hasAppendEntries()
+                            && System.nanoTime() - sentNanos > AGAIN_NANOS;
+            if (lost) {
+                follower.computeNextIndex(next -> Math.min(next, sentIndex));
+            }
         }
 
         @Override
