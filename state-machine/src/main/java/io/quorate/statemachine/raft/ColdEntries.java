@@ -12,7 +12,10 @@ import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.store.ObjectLog;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
+import java.lang.ref.SoftReference;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,15 +28,19 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Committed entries that slots need and that lie in stripes by now. Thread-safe. The segment that was read last stays open, since readers go on where they were.
+ * Committed entries that slots need and that lie in stripes by now. Thread-safe. The segments that were read last stay open, since readers go on
+ * where they were.
  */
 final class ColdEntries {
+    /** So many readers in different segments do not make one another fetch their stripes again. */
+    private static final int MOST_OPEN = 4;
+
     private final Supplier<Listing> objects;
     private final StripedStore store;
     private final Executor executor;
     private volatile Segments segments = new Segments(Listing.EMPTY);
-    /** Used by one read at a time. */
-    private Optional<Open> open = Optional.empty();
+    /** The latest first; each holds some stripes, also for a reader that is gone, until memory is needed. Used by one read at a time. */
+    private final Deque<SoftReference<Open>> open = new ArrayDeque<>();
     /** The last read: one after the other, so that a shard whose log cannot be read keeps one thread busy and no more. */
     private CompletableFuture<List<LogEntry>> last = CompletableFuture.completedFuture(List.of());
 
@@ -119,21 +126,38 @@ final class ColdEntries {
     }
 
     private List<LogEntry> readNow(Lsn from, SliceLimits limits) throws IOException {
-        if (open.filter(segment -> holds(segment.range, from)).isEmpty()) {
-            Optional<Segment> found = find(from);
-            if (found.isEmpty()) {
-                return List.of();
-            }
-            ColdSegment range = found.get().range;
-            open = Optional.of(new Open(
-                    range, SealedSegment.open(store.open(found.get().object), Path.of(range.name()), range.first())));
+        Optional<Open> found = take(from);
+        if (found.isEmpty()) {
+            return List.of();
         }
-        Open segment = open.orElseThrow();
+        Open segment = found.get();
         List<LogEntry> entries = segment.entries.read(from, limits);
-        if (entries.get(entries.size() - 1).lsn().equals(segment.range.last())) {
-            open = Optional.empty(); // what it remembers is of no use to who reads on
+        // behind its end, what it remembers is of no use to who reads on
+        if (!entries.get(entries.size() - 1).lsn().equals(segment.range.last())) {
+            open.addFirst(new SoftReference<>(segment));
+        }
+        if (open.size() > MOST_OPEN) {
+            open.removeLast();
         }
         return entries;
+    }
+
+    /** The segment of an entry: out of those that are open, or opened now. */
+    private Optional<Open> take(Lsn lsn) throws IOException {
+        for (SoftReference<Open> kept : open) {
+            Open segment = kept.get();
+            if (segment != null && holds(segment.range, lsn)) {
+                open.remove(kept);
+                return Optional.of(segment);
+            }
+        }
+        Optional<Segment> found = find(lsn);
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        ColdSegment range = found.get().range;
+        return Optional.of(new Open(
+                range, SealedSegment.open(store.open(found.get().object), Path.of(range.name()), range.first())));
     }
 
     private static boolean holds(ColdSegment range, Lsn lsn) {
