@@ -135,6 +135,9 @@ final class ShardReads {
     /** What the primary has is not known here, but how long ago all of it was here may be. */
     private CompletableFuture<Void> asStandby(ReadConsistency.BoundedStaleness bounded) {
         String name = "shard " + shard.descriptor().shard() + " is a standby";
+        if (state.facts().standing().succeeded()) { // it never hears of a primary again; a router looks for the others
+            throw new ReadUnavailableException(RejectReason.STANDBY, name + ", and its keys went to others");
+        }
         if (!shard.view().leads()) {
             throw new ReadUnavailableException(
                     RejectReason.NOT_LEADER, name + ", and only its leader knows how old it is");

@@ -20,7 +20,6 @@ import java.util.Optional;
  * (EVENTUAL, SESSION) may go by a route as old as that. Where the cluster's metadata cannot be read the route that is known stays in use.
  */
 public final class Router {
-
     private final QuorateClient client;
     private final String name;
     private final RouteWatch watch;
@@ -56,7 +55,8 @@ public final class Router {
      * The shard of a key, whichever that is at the time of each request. What a shard refuses since it is a standby waits for another route,
      * until its deadline: the shard may be handing its keys over.
      *
-     * <p>What has waited is answered on a thread of this, up to a second late where the metadata does not answer.
+     * <p>What has waited is answered on a thread of this, up to a second late where the metadata does not answer. It may be
+     * overtaken by later requests: where the order of two matters, send the second when the first is answered.
      */
     public ShardClient at(Bytes key) {
         return new RoutedShard(this, key);

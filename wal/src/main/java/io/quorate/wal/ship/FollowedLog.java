@@ -86,7 +86,7 @@ public final class FollowedLog {
     /** What others may see of it. */
     public Standing standing() {
         Optional<Lsn> forked = fork == 0 ? Optional.empty() : Optional.of(new Lsn(fork));
-        return new Standing(standby, isCopying(), history, forked, epoch, diverged);
+        return new Standing(standby, isCopying(), history, forked, epoch, diverged, succeeded);
     }
 
     /**
@@ -98,12 +98,19 @@ public final class FollowedLog {
      * @param fork last entry that it has in common with the standby that took its place; empty if none did
      * @param epoch of the last entry, if that came from a primary, and not within a state; else 0
      * @param diverged whether it takes nothing any more, see {@link #stopIfDiverged}
+     * @param succeeded whether its keys went to other shards, for good
      */
     public record Standing(
-            boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork, long epoch, boolean diverged) {
+            boolean standby,
+            boolean copying,
+            LogHistory history,
+            Optional<Lsn> fork,
+            long epoch,
+            boolean diverged,
+            boolean succeeded) {
         /** Of a log that has followed no entry. */
         public Standing(boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork) {
-            this(standby, copying, history, fork, 0, false);
+            this(standby, copying, history, fork, 0, false, false);
         }
 
         /** What an operator has to see to; empty if nothing. */
