@@ -59,7 +59,10 @@ final class ShardsRemoveCommand implements Runnable {
         for (JsonNode record : admin.shards().path("shards")) {
             JsonNode descriptor = record.path("descriptor");
             if (descriptor.path("shard").asText().equals(shard.value())) {
-                return Optional.of(text(descriptor, lastLsn(admin)));
+                List<String> routes = admin.topology().routesTo(shard);
+                String routed =
+                        routes.isEmpty() ? "" : "; these routes still send keys to it: " + String.join(", ", routes);
+                return Optional.of(text(descriptor, lastLsn(admin)) + routed);
             }
         }
         return Optional.empty();

@@ -132,8 +132,11 @@ final class TopologyCommand extends CommandGroup {
         @Parameters(paramLabel = "FILE", description = "The topology that is wanted, in YAML or JSON.")
         private Path file;
 
-        /** @param old whether the cluster has changed since the file was made from it */
-        abstract void run(ClusterAdmin admin, List<Step> steps, boolean old);
+        /**
+         * @param version of the cluster that the steps are for
+         * @param old whether the cluster has changed since the file was made from it
+         */
+        abstract void run(ClusterAdmin admin, List<Step> steps, long version, boolean old);
 
         @Override
         public void run() {
@@ -144,14 +147,14 @@ final class TopologyCommand extends CommandGroup {
                 boolean old = wanted.version()
                         .filter(version -> version != now.version())
                         .isPresent();
-                run(admin, steps, old && !steps.isEmpty());
+                run(admin, steps, now.version(), old && !steps.isEmpty());
                 return now;
             });
         }
 
         private static List<Step> steps(ClusterTopology.Look now, TopologyFile wanted) {
             try {
-                return Plan.steps(now.topology(), wanted.topology());
+                return Plan.steps(now.topology(), wanted.topology(), now.silent());
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
             }
@@ -174,7 +177,7 @@ final class TopologyCommand extends CommandGroup {
             footer = "  quorate topology plan cluster.yaml")
     static final class PlanFile extends OnFile {
         @Override
-        void run(ClusterAdmin admin, List<Step> steps, boolean old) {
+        void run(ClusterAdmin admin, List<Step> steps, long version, boolean old) {
             if (old) {
                 output().progress("the cluster has changed since the file was made from it: these steps may undo that");
             }
@@ -200,7 +203,7 @@ final class TopologyCommand extends CommandGroup {
         private boolean confirmed;
 
         @Override
-        void run(ClusterAdmin admin, List<Step> steps, boolean old) {
+        void run(ClusterAdmin admin, List<Step> steps, long version, boolean old) {
             if (old) {
                 throw new CommandFailure(
                         ExitCode.REFUSED,
@@ -210,6 +213,11 @@ final class TopologyCommand extends CommandGroup {
             if (!steps.isEmpty() && !confirmed) {
                 steps.forEach(step -> output().progress(step.toString()));
                 Confirmation.of(output()).require(false, "this changes the cluster");
+                if (admin.topology().look().version() != version) {
+                    throw new CommandFailure(
+                            ExitCode.REFUSED,
+                            "the cluster has changed while this waited; nothing was done, run it again");
+                }
             }
             for (Step step : steps) {
                 output().progress(step + " ...");

@@ -13,6 +13,7 @@ import io.quorate.statemachine.route.Router;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadConsistency;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,6 +143,37 @@ class TopologyGuideTest {
         assertThat(done("kv get users alice")).isEqualTo("1\n");
     }
 
+    @Test
+    void noKeysGoToACopyThatLacksAWriteAndNoDeadMemberHoldsAChangeUp() throws IOException {
+        apply("{shards: {a: {voters: [n1]}, wide: {voters: [n1, n2]}}, routes: {r: {hash: [a]}}}");
+        done("kv put r alice 1");
+        done("standby create b");
+        done("standby attach a $NODES --as b --name to-b");
+        await("b has all").atMost(PATIENCE).until(() -> done("standby list a").contains(", 0 entries behind"));
+        done("standby detach a --name to-b --yes");
+        nodes.stop(1); // or it may send on for a moment
+        nodes.start(1);
+        done("kv put r alice 2");
+        done("standby promote b --yes");
+        done("standby demote a --yes");
+        Files.writeString(directory.resolve("early.yaml"), "routes: {r: {hash: [b]}}");
+        CommandRun early = run("topology apply early.yaml --yes");
+        assertThat(early.status()).as("%s", early).isEqualTo(ExitCode.FAILED.status());
+        assertThat(early.err()).contains("shard b was promoted before it had the last");
+        done("standby promote a --yes");
+        assertThat(done("kv get r alice")).isEqualTo("2\n");
+
+        apply("shards: {wide: {voters: [n1, n2, n3]}}");
+        nodes.stop(3);
+        apply("shards: {wide: {voters: [n1]}}");
+        assertThat(done("topology show")).containsPattern("wide:(\\n    .*)*\\n    voters: \\[n1]");
+    }
+
+    private void apply(String topology) throws IOException {
+        Files.writeString(directory.resolve("wanted.yaml"), topology);
+        done("topology apply wanted.yaml --yes");
+    }
+
     private void split(AtomicInteger written) throws IOException {
         refused("neither the cluster nor the file has", "topology apply split.yaml --yes");
         List<String> copies = blocks("sh").get(1).lines().toList();
@@ -164,6 +196,10 @@ class TopologyGuideTest {
     }
 
     private void assertNobodyWritesToTheOldShardAgain(QuorateClient client, Router users) throws IOException {
+        KvClient old = KvClient.of(client.shard(new ShardId("users-1")))
+                .withConsistency(new ReadConsistency.BoundedStaleness(Duration.ofHours(1)));
+        assertThatThrownBy(() -> old.get(Bytes.utf8("alice"))).hasMessageContaining("its keys went to others");
+        assertThat(run("shards remove users-2").err()).contains("these routes still send keys to it: users;");
         refused("must take no more writes", "standby promote users-1 --yes");
         Files.writeString(directory.resolve("old.yaml"), "routes: {late: {hash: [users-1]}}");
         refused("whose keys went to others", "topology apply old.yaml --yes");

@@ -11,6 +11,7 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
+import io.quorate.topology.plan.Plan;
 import io.quorate.topology.plan.Step;
 import io.quorate.topology.plan.Topology;
 import io.quorate.topology.plan.Topology.Shard;
@@ -40,12 +41,17 @@ public final class ClusterTopology {
      * How it is.
      *
      * @param version grows with each change of a node, a shard or a route
+     * @param silent nodes that did not answer
      */
-    public record Look(long version, Topology topology) {}
+    public record Look(long version, Topology topology, Set<NodeId> silent) {
+        public Look {
+            silent = Set.copyOf(silent);
+        }
+    }
 
     /** Of all nodes, shards and routes of the cluster's metadata. What only a shard's leader knows is taken as none where there is no leader. */
     public Look look() {
-        JsonNode routes = calls.onLeader(MetadataShard.ID, "routes.list", ClusterCalls.none(), calls.deadline());
+        JsonNode routes = routes();
         ClusterLook all = calls.everybody();
         Map<NodeId, String> zones = new TreeMap<>();
         for (JsonNode node : readable(all.registered())) {
@@ -67,7 +73,26 @@ public final class ClusterTopology {
         }
         Map<String, Optional<Route>> byName = new HashMap<>();
         routes.path("routes").properties().forEach(route -> byName.put(route.getKey(), read(route.getValue())));
-        return new Look(routes.path("version").asLong(), new Topology(zones, shards, byName));
+        Set<NodeId> silent = new TreeSet<>(zones.keySet());
+        all.nodes().stream()
+                .filter(status -> !status.has("error"))
+                .forEach(status -> silent.remove(new NodeId(status.path("node").asText())));
+        return new Look(routes.path("version").asLong(), new Topology(zones, shards, byName), silent);
+    }
+
+    /** Names of the routes that send keys to a shard, in order. */
+    public List<String> routesTo(ShardId shard) {
+        return routes().path("routes").properties().stream()
+                .filter(route -> read(route.getValue())
+                        .filter(known -> known.shards().contains(shard))
+                        .isPresent())
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private JsonNode routes() {
+        return calls.onLeader(MetadataShard.ID, "routes.list", ClusterCalls.none(), calls.deadline());
     }
 
     private static JsonNode readable(Optional<JsonNode> list) {
@@ -175,7 +200,7 @@ public final class ClusterTopology {
      * are standbys already, and those that get their keys began as copies of them and have all of their log.
      */
     private void send(String name, Optional<Route> to) {
-        JsonNode routes = calls.onLeader(MetadataShard.ID, "routes.list", ClusterCalls.none(), calls.deadline());
+        JsonNode routes = routes();
         Optional<Route> last =
                 Optional.ofNullable(routes.path("last").get(name)).flatMap(ClusterTopology::read);
         Map<ShardId, Set<ShardId>> moves =
@@ -190,18 +215,13 @@ public final class ClusterTopology {
         calls.onLeader(MetadataShard.ID, "routes.change", change.put("dryRun", false), calls.deadline());
     }
 
-    /** By shard whose keys others get, those. */
+    /** A plan does not know what a route was before it was ended. */
     private static Map<ShardId, Set<ShardId>> moves(String name, Route last, Route to) {
-        if (last.leavesOut(to)) {
-            throw new AdminException(
-                    "REFUSED",
-                    "by the new route " + name
-                            + " some keys would have no shard any more, and could not be given to one later:"
-                            + " name a shard for all that have one; 'none' ends the route as a whole");
+        try {
+            return Plan.moves(name, last, to);
+        } catch (IllegalArgumentException e) {
+            throw new AdminException("REFUSED", e.getMessage(), e);
         }
-        Map<ShardId, Set<ShardId>> moves = last.moves(to);
-        moves.keySet().forEach(loser -> checkLosesAll(name, loser, to));
-        return moves;
     }
 
     /** Nothing is for good before all was looked at. */
@@ -213,16 +233,6 @@ public final class ClusterTopology {
                     gainers.forEach(gainer -> handOver(loser, gainer, forGood));
                 }
             });
-        }
-    }
-
-    private static void checkLosesAll(String name, ShardId loser, Route to) {
-        if (to.shards().contains(loser)) {
-            throw new AdminException(
-                    "REFUSED",
-                    "by the new route " + name + " shard " + loser
-                            + " would lose some of its keys and keep others; who loses"
-                            + " keys takes no more writes: send all of them to copies of it, as docs/topology.md shows");
         }
     }
 
@@ -255,7 +265,7 @@ public final class ClusterTopology {
                     "INCOMPLETE",
                     "shard " + gainer + " was promoted before it had the last " + missing + " entries of " + loser
                             + "; let that take writes again ('quorate standby promote " + loser
-                            + "'), and make another copy");
+                            + "'), and make all of its copies anew");
         }
     }
 }

@@ -1,14 +1,19 @@
 package io.quorate.topology.plan;
 
+import static java.util.stream.Collectors.partitioningBy;
+
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.topology.plan.Topology.Shard;
+import io.quorate.topology.route.Route;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** The steps from one topology to another. Pure. */
 public final class Plan {
@@ -21,6 +26,15 @@ public final class Plan {
      * @throws IllegalArgumentException if it cannot be had in steps that are safe; says which, and what to do
      */
     public static List<Step> steps(Topology now, Topology wanted) {
+        return steps(now, wanted, Set.of());
+    }
+
+    /**
+     * The same where some nodes do not answer. Those leave a shard before others do, since its majority cannot count on them.
+     *
+     * @throws IllegalArgumentException likewise
+     */
+    public static List<Step> steps(Topology now, Topology wanted, Set<NodeId> silent) {
         List<Step> steps = new ArrayList<>();
         wanted.zones().forEach((node, zone) -> {
             requireNode(now, node, "zone " + zone);
@@ -35,7 +49,7 @@ public final class Plan {
                 steps.add(new Step.Create(shard, form));
                 addOthers(shard, form, steps);
             } else {
-                change(shard, before.get(), form, steps);
+                change(shard, before.get(), form, silent, steps);
             }
             Optional<Redundancy> striped = before.flatMap(Shard::redundancy);
             if (form.redundancy().isPresent() && !form.redundancy().equals(striped)) {
@@ -44,11 +58,48 @@ public final class Plan {
         });
         wanted.routes().forEach((name, route) -> {
             route.ifPresent(to -> to.shards().forEach(shard -> requireShard(now, wanted, shard, name)));
-            if (!route.equals(now.routes().getOrDefault(name, Optional.empty()))) {
+            Optional<Route> last = now.routes().getOrDefault(name, Optional.empty());
+            if (!route.equals(last)) {
+                if (last.isPresent() && route.isPresent()) {
+                    moves(name, last.get(), route.get()).keySet().forEach(loser -> checkNotShared(now, wanted, loser));
+                }
                 steps.add(new Step.Send(name, route));
             }
         });
         return steps;
+    }
+
+    /**
+     * By shard whose keys others get where a route changes, those.
+     *
+     * @throws IllegalArgumentException if keys would have no shard any more, or a shard would lose only some
+     */
+    public static Map<ShardId, Set<ShardId>> moves(String name, Route last, Route to) {
+        if (last.leavesOut(to)) {
+            throw new IllegalArgumentException("by the new route " + name
+                    + " some keys would have no shard any more, and could not be given to one later:"
+                    + " name a shard for all that have one; 'none' ends the route as a whole");
+        }
+        Map<ShardId, Set<ShardId>> moves = last.moves(to);
+        for (ShardId loser : moves.keySet()) {
+            if (to.shards().contains(loser)) {
+                throw new IllegalArgumentException("by the new route " + name + " shard " + loser
+                        + " would lose some of its keys and keep others; who loses"
+                        + " keys takes no more writes: send all of them to copies of it, as docs/topology.md shows");
+            }
+        }
+        return moves;
+    }
+
+    private static void checkNotShared(Topology now, Topology wanted, ShardId loser) {
+        Map<String, Optional<Route>> after = new TreeMap<>(now.routes());
+        after.putAll(wanted.routes());
+        after.forEach((name, route) -> {
+            if (route.filter(kept -> kept.shards().contains(loser)).isPresent()) {
+                throw new IllegalArgumentException("shard " + loser + " would take no more writes, and route " + name
+                        + " sends keys to it as well: send those to its copies in the same file");
+            }
+        });
     }
 
     private static void checkNodes(Topology now, ShardId shard, Shard form, boolean isNew) {
@@ -96,7 +147,7 @@ public final class Plan {
         });
     }
 
-    private static void change(ShardId shard, Shard before, Shard form, List<Step> steps) {
+    private static void change(ShardId shard, Shard before, Shard form, Set<NodeId> silent, List<Step> steps) {
         if (form.application().isPresent() && !form.application().equals(before.application())) {
             throw new IllegalArgumentException("shard " + shard + " has application "
                     + before.application().orElse("") + ", and no other can read what it keeps: name a new shard for "
@@ -124,21 +175,23 @@ public final class Plan {
                 steps.add(new Step.Add(shard, node, role));
             }
         });
-        // nobody leaves before a first witness is there; the next one comes last, when those that may be dead are out
+        remove(shard, before, form, silent, steps);
+    }
+
+    /** Who leaves, and a witness that comes. */
+    private static void remove(ShardId shard, Shard before, Shard form, Set<NodeId> silent, List<Step> steps) {
+        Map<Boolean, List<NodeId>> mute = before.members().keySet().stream().collect(partitioningBy(silent::contains));
+        removeOthers(shard, mute.get(true), form, steps);
+        // nobody else leaves before a first witness is there; the next one comes last
         List<NodeId> old = with(Role.WITNESS, before);
+        Map<Boolean, List<NodeId>> witnesses = mute.get(false).stream().collect(partitioningBy(old::contains));
         List<Step> witness = new ArrayList<>();
-        removeOthers(shard, old, form, witness);
+        removeOthers(shard, witnesses.get(true), form, witness);
         with(Role.WITNESS, form).stream()
                 .filter(node -> !old.contains(node))
                 .forEach(node -> witness.add(new Step.Add(shard, node, Role.WITNESS)));
         int beforeRemovals = steps.size();
-        removeOthers(
-                shard,
-                before.members().keySet().stream()
-                        .filter(node -> !old.contains(node))
-                        .toList(),
-                form,
-                steps);
+        removeOthers(shard, witnesses.get(false), form, steps);
         steps.addAll(old.isEmpty() ? beforeRemovals : steps.size(), witness);
     }
 

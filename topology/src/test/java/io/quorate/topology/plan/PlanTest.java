@@ -14,7 +14,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PlanTest {
@@ -95,6 +98,43 @@ class PlanTest {
                         "node n3 leaves shard orders");
         assertThat(plan(with(shard(Map.of(node(4), Role.OBSERVER), 1, 2)), with(shard(1, 2, 4))))
                 .containsExactly("node n4 becomes a voter of shard orders");
+    }
+
+    @Test
+    void whoDoesNotAnswerLeavesFirst() {
+        assertThat(Plan.steps(with(shard(1, 2, 3)), with(shard(1)), Set.of(node(3))))
+                .containsExactly(new Step.Remove(ORDERS, node(3)), new Step.Remove(ORDERS, node(2)));
+        Topology pair = with(shard(Map.of(node(3), Role.WITNESS), 1, 2));
+        assertThat(Plan.steps(pair, with(shard(4, 5)), Set.of(node(2))))
+                .containsExactly(
+                        new Step.Add(ORDERS, node(4), Role.VOTER),
+                        new Step.Add(ORDERS, node(5), Role.VOTER),
+                        new Step.Remove(ORDERS, node(2)),
+                        new Step.Remove(ORDERS, node(1)),
+                        new Step.Remove(ORDERS, node(3)));
+        assertThat(Plan.steps(with(shard(1, 2, 4)), pair, Set.of(node(4))))
+                .as("a witness is let in only beside voters that have all")
+                .containsExactly(new Step.Remove(ORDERS, node(4)), new Step.Add(ORDERS, node(3), Role.WITNESS));
+    }
+
+    private static Optional<Route> ring(String... shards) {
+        return Optional.of(new HashRing(Stream.of(shards).map(ShardId::new).toList()));
+    }
+
+    private static Topology routed(Map<String, Optional<Route>> routes) {
+        return new Topology(
+                ZONES, Stream.of("a", "b", "c").collect(Collectors.toMap(ShardId::new, name -> shard(1))), routes);
+    }
+
+    @Test
+    void aShardLosesAllOfItsKeysOrNoneAndThoseOfAllRoutes() {
+        assertThatThrownBy(() -> plan(routed(Map.of("r", ring("a"))), routed(Map.of("r", ring("a", "b")))))
+                .hasMessageContaining("a would lose some of its keys and keep others");
+        Topology shared = routed(Map.of("r", ring("a"), "s", ring("a")));
+        assertThatThrownBy(() -> plan(shared, routed(Map.of("r", ring("b", "c")))))
+                .hasMessageContaining("route s sends keys to it as well");
+        assertThat(plan(shared, routed(Map.of("r", ring("b", "c"), "s", ring("b")))))
+                .hasSize(2);
     }
 
     @Test
