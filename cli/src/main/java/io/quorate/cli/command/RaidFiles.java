@@ -74,10 +74,11 @@ final class RaidFiles {
         @Option(names = "--replace", description = "Take the place of a file of that name.")
         private boolean replace;
 
-        final StripedObject write(StripedStore store, InputStream content) throws IOException {
+        /** @param bytes of the content; 0 if that is not known */
+        final StripedObject write(StripedStore store, InputStream content, long bytes) throws IOException {
             warnOfVoters(stripes.form().redundancy());
             Optional<StripedObject> there = replace ? store.find(name()) : Optional.empty();
-            return store.write(new NewObject(name(), stripes.form(), there), content);
+            return store.batch().write(new NewObject(name(), stripes.form(), there), content, bytes);
         }
     }
 
@@ -108,7 +109,7 @@ final class RaidFiles {
             Converters.readable(spec, "FILE", file);
             StripedObject written = objects(store -> {
                 try (InputStream content = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
-                    return write(store, content);
+                    return write(store, content, Files.size(file));
                 }
             });
             print(written, "is written");

@@ -31,7 +31,7 @@ final class RaidSnapshot extends RaidFiles.OnNewFile {
         ShardId source = of == null ? shard() : of;
         cluster().admin(output()::progress, admin -> {
             try (ShardSnapshot state = new ShardSnapshot(admin, source)) {
-                StripedObject written = objects(store -> write(store, state));
+                StripedObject written = objects(store -> write(store, state, 0));
                 print(
                         written,
                         "has shard " + source + " at entry " + state.lsn(),

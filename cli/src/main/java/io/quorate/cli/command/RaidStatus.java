@@ -28,7 +28,11 @@ import picocli.CommandLine.Command;
         footer = "  quorate raid status orders")
 final class RaidStatus extends OnObjects implements Callable<Integer> {
     /** As it is printed as JSON. */
-    private record File(String name, String redundancy, long bytes, int held, int lost, int silent) {}
+    private record File(String name, String redundancy, long bytes, int held, int lost, int silent) {
+        static boolean isWhole(File file) {
+            return file.lost == 0 && file.silent == 0;
+        }
+    }
 
     @Override
     public Integer call() {
@@ -53,8 +57,7 @@ final class RaidStatus extends OnObjects implements Callable<Integer> {
                 .flatMap(List::stream)
                 .mapToLong(HeldChunks::bytes)
                 .sum();
-        boolean whole =
-                survey.silent().isEmpty() && files.stream().allMatch(file -> file.lost() == 0 && file.silent() == 0);
+        boolean whole = survey.silent().isEmpty() && files.stream().allMatch(File::isWhole);
         Map<String, Object> all = new TreeMap<>();
         all.put("files", files);
         all.put("bytes", bytes);
@@ -63,7 +66,9 @@ final class RaidStatus extends OnObjects implements Callable<Integer> {
         all.put("beingWritten", survey.objects().drafts().size());
         all.put("nodes", nodes);
         all.put("silent", survey.silent());
-        output().print(all, text(files, nodes, survey) + sum(bytes, stored, unwanted));
+        output().print(
+                        all,
+                        text(files, nodes, survey) + sum(bytes, stored - unwanted, unwanted, isSettled(survey, files)));
         return whole ? ExitCode.OK.status() : ExitCode.PARTLY.status();
     }
 
@@ -82,13 +87,18 @@ final class RaidStatus extends OnObjects implements Callable<Integer> {
         return text.toString();
     }
 
-    private static String sum(long bytes, long stored, long unwanted) {
-        String factor = bytes == 0
+    /** Whether what lies on the nodes that answer is what the files take, no less and no more. */
+    private static boolean isSettled(Survey survey, List<File> files) {
+        return survey.objects().drafts().isEmpty() && files.stream().allMatch(File::isWhole);
+    }
+
+    private static String sum(long bytes, long stored, long unwanted, boolean settled) {
+        String factor = bytes == 0 || !settled
                 ? ""
-                : String.format(Locale.ROOT, ", %.2f times as much", (double) (stored - unwanted) / bytes);
+                : String.format(Locale.ROOT, ", %.2f times as much", (double) stored / bytes);
         String left = unwanted == 0
                 ? ""
                 : "; " + Amount.size(unwanted) + " more that no file needs, to be freed with 'quorate raid collect'";
-        return "files " + Amount.size(bytes) + ", on disk " + Amount.size(stored - unwanted) + factor + left;
+        return "files " + Amount.size(bytes) + ", on disk " + Amount.size(stored) + factor + left;
     }
 }

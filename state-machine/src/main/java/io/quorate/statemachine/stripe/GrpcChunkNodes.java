@@ -15,7 +15,6 @@ import io.quorate.wal.stripe.chunk.ChunkException;
 import io.quorate.wal.stripe.chunk.ChunkException.Problem;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.ChunkRequest;
-import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +35,11 @@ public final class GrpcChunkNodes implements ChunkNodes, AutoCloseable {
     private static final long READ_BYTES_PER_SECOND = 20 << 20;
 
     private static final long READ_ALL_SECONDS = 60;
+
+    /** A chunk waits behind some 24 MiB of others, and now and then for a sync; one that fails ends a file of any length. */
+    private static final long WRITE_SECONDS = 30;
+    /** Readers ask for another chunk long before. */
+    private static final long READ_SECONDS = 15;
 
     private static final long OTHERWISE_SECONDS = 5;
     private static final long PAUSE_MILLIS = 20;
@@ -82,13 +86,20 @@ public final class GrpcChunkNodes implements ChunkNodes, AutoCloseable {
                     new ChunkException(Problem.UNREACHABLE, "node " + node + " is not part of the cluster any more"));
             return answer;
         }
-        boolean readsAll = request.operation() == Operation.FINISH || request.operation() == Operation.BEGIN;
-        long seconds = readsAll
-                ? READ_ALL_SECONDS + request.number() * request.file().chunkBytes() / READ_BYTES_PER_SECOND
-                : OTHERWISE_SECONDS;
+        long seconds = patienceSeconds(request);
         new Attempt(node, host.address(), request, System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds), answer)
                 .start();
         return answer;
+    }
+
+    private static long patienceSeconds(ChunkRequest request) {
+        return switch (request.operation()) {
+            case BEGIN, FINISH ->
+                READ_ALL_SECONDS + request.number() * request.file().chunkBytes() / READ_BYTES_PER_SECOND;
+            case WRITE, REPAIR -> WRITE_SECONDS;
+            case READ -> READ_SECONDS;
+            default -> OTHERWISE_SECONDS;
+        };
     }
 
     /** One try of a call; a node that is busy is tried again until the deadline. */

@@ -149,7 +149,8 @@ final class LogTiering {
         try (BlockFile file = shard.shipping().open(segment)) {
             // or all would let go of intact copies for a damaged one
             SealedSegment.open(file, Path.of(object.name()), segment.first()).check();
-            written = batch.write(object, new Content(file, before), file.size());
+            // room for as many as go at once, or a node that has it for one would fail both, each time
+            written = batch.write(object, new Content(file, before), AT_ONCE * file.size());
         } catch (SegmentDamagedException e) {
             throw new IOException(
                     "the copy on this node is damaged, and no log behind it is moved until another member leads ('quorate leader transfer "

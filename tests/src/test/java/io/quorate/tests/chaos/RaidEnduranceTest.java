@@ -7,7 +7,6 @@ import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
-import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.io.DurableFiles;
@@ -21,6 +20,7 @@ import io.quorate.wal.stripe.store.TooFewNodesException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,10 +30,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,12 +50,14 @@ class RaidEnduranceTest {
     private static final int VOTERS = 5;
     private static final int NODES = 8;
     private static final int MOST_FILES = 12;
+    private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     private final long seed = Long.getLong("chaos.seed", System.nanoTime());
     private final Random random = new Random(seed);
     /** Names to lengths; the content is a function of both. */
     private final Map<String, Integer> files = new TreeMap<>();
 
+    private final Set<String> refusedFiles = new TreeSet<>();
     private int written;
 
     private static final class Content extends InputStream {
@@ -86,21 +88,13 @@ class RaidEnduranceTest {
 
     @Test
     void whateverIsLostTwoAtATimeIsGivenBack(@TempDir Path directory) throws Exception {
-        List<String> jvm = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
         ProcessCluster processes = ProcessCluster.open(directory.resolve("nodes"), false);
         Report report = Report.begin("raid", seed);
         int rounds = 0;
-        try (NodeProcesses nodes = new NodeProcesses(processes, NODES, jvm, "");
+        try (NodeProcesses nodes = new NodeProcesses(processes, NODES, JVM, "");
                 ClusterAdmin admin = ClusterAdmin.of(nodes.addresses(VOTERS).toArray(String[]::new))) {
-            nodes.launchAll(NODES);
-            admin.init(VOTERS);
-            for (int node = VOTERS + 1; node <= NODES; node++) {
-                admin.addNode(nodes.address(node));
-            }
-            List<NodeId> voters = IntStream.rangeClosed(1, VOTERS)
-                    .mapToObj(node -> new NodeId(NodeProcesses.name(node)))
-                    .toList();
-            admin.createShard(SHARD, LogApplication.NAME, voters, VOTERS);
+            nodes.found(admin, VOTERS, NODES);
+            admin.createShard(SHARD, LogApplication.NAME, NodeProcesses.ids(1, VOTERS), VOTERS);
             long end = System.nanoTime() + LENGTH.toNanos();
             while (System.nanoTime() - end < 0) {
                 round(nodes, admin, processes.directory());
@@ -111,8 +105,32 @@ class RaidEnduranceTest {
                     .as("seed %s", seed)
                     .isEmpty();
         }
-        report.add(String.format("%d rounds of losses, %d files written", rounds, written));
-        assertThat(rounds).isPositive();
+        report.add(String.format(
+                "%d rounds of losses, %d of %d files acknowledged", rounds, written - refusedFiles.size(), written));
+        assertThat(files).isNotEmpty();
+    }
+
+    /** A chunk had five seconds once, and a file of any length was given up for one that took longer. */
+    @Test
+    void aNodeThatStallsForSecondsDoesNotEndAWrite(@TempDir Path directory) throws Exception {
+        try (NodeProcesses nodes =
+                        new NodeProcesses(ProcessCluster.open(directory.resolve("nodes"), false), 2, JVM, "");
+                ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
+            nodes.found(admin, 1, 2);
+            admin.createShard(SHARD, LogApplication.NAME, NodeProcesses.ids(1, 1), 1);
+            InputStream stall = new InputStream() {
+                @Override
+                public int read() {
+                    nodes.process(2).pause();
+                    CompletableFuture.delayedExecutor(8, TimeUnit.SECONDS).execute(nodes.process(2)::resume);
+                    return -1;
+                }
+            };
+            NewObject wanted = new NewObject("a", new StripeForm(Redundancy.parse("raid1:2"), 4096), Optional.empty());
+            InputStream content = new SequenceInputStream(stall, new Content("a", 100_000));
+            assertThat(with(admin, store -> store.write(wanted, content)).held())
+                    .hasSize(2);
+        }
     }
 
     private void round(NodeProcesses nodes, ClusterAdmin admin, Path directory) throws Exception {
@@ -147,6 +165,9 @@ class RaidEnduranceTest {
             assertThat(survey.objects().published()).as("seed %s", seed).allSatisfy(object -> assertThat(
                             survey.count(object, Condition.HELD))
                     .isEqualTo(object.seats().size()));
+            assertThat(survey.objects().published())
+                    .as("seed %s", seed)
+                    .noneMatch(object -> refusedFiles.contains(object.name()));
             return store.collect();
         });
     }
@@ -155,12 +176,10 @@ class RaidEnduranceTest {
         String name = "file-" + written++;
         int length = random.nextInt(8 << 20);
         StripeForm form = new StripeForm(Redundancy.parse(FORMS.get(random.nextInt(FORMS.size()))), 256 << 10);
+        NewObject whole = new NewObject(name, form, Optional.empty());
+        NewObject wanted = random.nextBoolean() ? whole : whole.besideACopy();
         try {
-            with(
-                    admin,
-                    store -> store.write(
-                            new NewObject(name, form, Optional.empty()).besideACopy(),
-                            new BufferedInputStream(new Content(name, length))));
+            with(admin, store -> store.write(wanted, new BufferedInputStream(new Content(name, length))));
             files.put(name, length);
             if (files.size() > MOST_FILES) {
                 String oldest = files.keySet().iterator().next();
@@ -171,7 +190,7 @@ class RaidEnduranceTest {
                 });
             }
         } catch (TooFewNodesException refused) {
-            files.remove(name); // and says so: nobody was promised it
+            refusedFiles.add(name);
         } catch (IOException e) {
             throw new AssertionError("seed " + seed, e);
         }

@@ -69,6 +69,11 @@ public record ChunkFile(UUID group, Lsn version, int seat, Lsn epoch, int chunkB
         }
     }
 
+    /** How long the file is with all chunks of an object. */
+    public static long bytesOf(StripedObject object) {
+        return object.stripes() * ChunkFrame.HEADER_BYTES + object.form().seatBytes(object.length());
+    }
+
     long offsetOf(long stripe) {
         return stripe * (ChunkFrame.HEADER_BYTES + chunkBytes);
     }

@@ -30,7 +30,7 @@ public record ChunkRequest(Operation operation, ChunkFile file, long number, Byt
     public enum Operation {
         /**
          * Begins a file, or goes on with it; answers with 8 bytes: how many chunks are there, without a gap from the first on.
-         * Number: how many there may be at most.
+         * Number: how many there will be, as far as that is known; refused if there is no room for them.
          */
         BEGIN,
         /** Writes a chunk, not durably. */

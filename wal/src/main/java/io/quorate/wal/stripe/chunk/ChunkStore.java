@@ -271,6 +271,17 @@ public final class ChunkStore {
         return list;
     }
 
+    /** By how much a file may grow through a request, or for {@code BEGIN} through those that follow. */
+    long growthBy(ChunkRequest request) throws IOException {
+        if (request.operation() == Operation.WRITE) { // they overtake one another, and so fill gaps
+            return request.frame().length();
+        }
+        String name = request.file().name();
+        long there = Math.max(size(name + PART).orElse(0L), size(name + WHOLE).orElse(0L));
+        return Math.max(
+                0, request.file().offsetOf(request.number()) + request.frame().length() - there);
+    }
+
     private Optional<Long> size(String name) throws IOException {
         try (BlockFile open = directory.open(name)) {
             return Optional.of(open.size());

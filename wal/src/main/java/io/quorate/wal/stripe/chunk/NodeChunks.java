@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  */
 public final class NodeChunks {
     private static final Pattern GROUP = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    private static final Set<Operation> NEED_ROOM = Set.of(Operation.BEGIN, Operation.WRITE, Operation.REPAIR);
 
     private final Path root;
     private final long reserveBytes;
@@ -53,8 +54,9 @@ public final class NodeChunks {
             return handleGroups(request.operation(), group);
         }
         Path directory = root.resolve(group.toString());
-        if (request.operation() == Operation.BEGIN || request.operation() == Operation.WRITE) {
-            checkRoom(request);
+        ChunkStore store = new ChunkStore(group, Directory.onDisk(directory), renames);
+        if (NEED_ROOM.contains(request.operation())) {
+            checkRoom(request, store);
         }
         if (!Files.isDirectory(directory)) {
             if (request.operation() == Operation.LIST || request.operation() == Operation.DELETE) {
@@ -64,7 +66,7 @@ public final class NodeChunks {
                 make(directory);
             }
         }
-        return new ChunkStore(group, Directory.onDisk(directory), renames).handle(request);
+        return store.handle(request);
     }
 
     private Bytes handleGroups(Operation operation, UUID group) throws ChunkException {
@@ -82,17 +84,19 @@ public final class NodeChunks {
         }
     }
 
-    private void checkRoom(ChunkRequest request) throws ChunkException {
+    private void checkRoom(ChunkRequest request, ChunkStore store) throws ChunkException {
         try {
             if (fileStore == null) { // reads the table of mounts: once
                 fileStore = Files.getFileStore(
                         Files.isDirectory(root) ? root : root.toAbsolutePath().getParent());
             }
             long free = fileStore.getUsableSpace();
-            if (free - request.frame().length() < reserveBytes) {
+            long more = store.growthBy(request);
+            boolean inPlace = more == 0 && request.operation() == Operation.REPAIR;
+            if (!inPlace && free - more < reserveBytes) {
                 throw new ChunkException(
                         Problem.DISK,
-                        "no room for chunks: " + free + " bytes are free, of which " + reserveBytes
+                        "no room for chunks of " + more + " bytes: " + free + " are free, of which " + reserveBytes
                                 + " are kept for logs");
             }
         } catch (ChunkException e) {

@@ -52,7 +52,7 @@ final class ChunkTargets {
 
     /**
      * @param places for seats of the object
-     * @param stripes that somebody may have written there before, at most
+     * @param stripes that each is to have room for, and that somebody may have written there before
      */
     ChunkTargets(UUID group, ChunkNodes nodes, StripedObject object, Map<Integer, Place> places, long stripes) {
         this.nodes = nodes;

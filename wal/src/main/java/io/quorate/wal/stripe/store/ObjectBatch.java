@@ -30,11 +30,11 @@ public final class ObjectBatch {
     /**
      * As {@link StripedStore#write}, with the same errors.
      *
-     * @param expectedBytes about as long as the content is, 0 or more: the next objects go to nodes that hold less
+     * @param expectedBytes about as long as the content is, or 0 if that is not known: nodes without room for their share of it are passed
+     *     over, and the next objects go to nodes that hold less
      */
     public StripedObject write(NewObject wanted, InputStream content, long expectedBytes) throws IOException {
         Stripe.Maker maker = makers.computeIfAbsent(wanted.form(), Stripe.Maker::new);
-        return new ObjectWriter(log, nodes, wanted, maker)
-                .write(content, choice, wanted.form().seatBytes(expectedBytes));
+        return new ObjectWriter(log, nodes, wanted, maker).write(content, choice, expectedBytes);
     }
 }

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
-/** Writes one object. Nodes that do not even begin, such as those whose disk is full, are replaced by others if there are enough. */
+/** Writes one object. Nodes that do not even begin, such as those that have no room for it, are replaced by others if there are enough. */
 final class ObjectWriter {
     /** After this a writer is taken for dead. */
     private static final long LIFE_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -46,11 +46,11 @@ final class ObjectWriter {
         this.redundancy = wanted.form().redundancy();
     }
 
-    /** @param seatBytes that each node will hold of it, about */
-    StripedObject write(InputStream content, NodeChoice choice, long seatBytes) throws IOException {
+    /** @param expectedBytes about as long as the content is; 0 if that is not known */
+    StripedObject write(InputStream content, NodeChoice choice, long expectedBytes) throws IOException {
         while (true) {
-            StripedObject draft = begin(choose(choice, seatBytes));
-            ChunkTargets targets = targets(draft);
+            StripedObject draft = begin(choose(choice, wanted.form().seatBytes(expectedBytes)));
+            ChunkTargets targets = targets(draft, wanted.form().stripes(expectedBytes));
             unfit.putAll(targets.failures());
             boolean othersLeft = choice.nodes().size() - unfit.size() >= redundancy.width();
             if (targets.failures().isEmpty() || !othersLeft) {
@@ -86,12 +86,12 @@ final class ObjectWriter {
         return StripedObject.begun(wanted.name(), version, wanted.form(), seats);
     }
 
-    private ChunkTargets targets(StripedObject draft) {
+    private ChunkTargets targets(StripedObject draft, long stripes) {
         Map<Integer, Place> places = new TreeMap<>();
         for (int seat = 0; seat < draft.seats().size(); seat++) {
             places.put(seat, draft.seats().get(seat).place());
         }
-        return new ChunkTargets(log.group(), nodes, draft, places, 0);
+        return new ChunkTargets(log.group(), nodes, draft, places, stripes);
     }
 
     private StripedObject write(StripedObject draft, ChunkTargets targets, InputStream content) throws IOException {
@@ -99,7 +99,12 @@ final class ObjectWriter {
         try {
             written = writeChunks(draft, targets, content);
         } catch (IOException | RuntimeException e) {
+            boolean collected = e instanceof TooFewNodesException && isOver(draft);
             giveUp(draft, targets);
+            if (collected) { // nothing is wrong with the nodes
+                throw new RefusedException("object " + draft.name()
+                        + " was not written: another writer began it anew, or it took more than a day");
+            }
             throw e;
         }
         log.change(new Publish(wanted.name(), draft.version(), written.held(), written.length(), written.crc32c()));
@@ -141,6 +146,16 @@ final class ObjectWriter {
             throw new TooFewNodesException("object " + wanted.name() + " was not written: " + left + " of "
                     + redundancy.width() + " nodes are left, and " + redundancy + " needs " + wanted.leastNodes()
                     + " at least. " + targets.failures());
+        }
+    }
+
+    /** Whether the log is known to have ended a draft. */
+    private boolean isOver(StripedObject draft) {
+        try {
+            return log.objects().drafts().stream()
+                    .noneMatch(known -> known.object().version().equals(draft.version()));
+        } catch (IOException notKnown) {
+            return false;
         }
     }
 

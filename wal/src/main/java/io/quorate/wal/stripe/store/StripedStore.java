@@ -56,7 +56,8 @@ public final class StripedStore {
     }
 
     /**
-     * Writes an object on the nodes that hold the least of this shard, and are not set aside.
+     * Writes an object on the nodes that hold the least of this shard, and are not set aside. Who knows how long it is does better
+     * with {@link ObjectBatch#write}, which passes over nodes that have no room for it.
      *
      * @return where it lies, durably: on all of its nodes, or {@link NewObject#besideACopy()} on {@link Redundancy#chunksToAcknowledge()}
      *     at least; what nodes lack that failed meanwhile is to be rebuilt
@@ -90,9 +91,16 @@ public final class StripedStore {
         return new StripedFile(log, nodes, object);
     }
 
-    /** Removes an object; its chunks go with the next {@link #collect}. One that is not there any more is gone all the same. */
+    /**
+     * Removes an object; its chunks go with the next {@link #collect}. One that is not there any more is gone all the same.
+     *
+     * @throws RefusedException if it was written anew meanwhile: that one stays
+     */
     public void delete(StripedObject object) throws IOException {
         log.change(new Delete(object.name(), object.version()));
+        if (log.find(object.name()).isPresent()) {
+            throw new RefusedException("object " + object.name() + " was written anew meanwhile, and that one stays");
+        }
     }
 
     /**
@@ -102,7 +110,7 @@ public final class StripedStore {
      */
     public StripedObject convert(StripedObject object, StripeForm form) throws IOException {
         try (InputStream content = read(object)) {
-            return write(new NewObject(object.name(), form, Optional.of(object)), content);
+            return batch().write(new NewObject(object.name(), form, Optional.of(object)), content, object.length());
         }
     }
 

@@ -46,7 +46,7 @@ public record Survey(
     public enum Condition {
         /** There. */
         HELD,
-        /** The node answers and does not have them, or never had them all. */
+        /** The node answers and does not have them, or not all of them. */
         LOST,
         /** The node does not answer. */
         SILENT
@@ -95,7 +95,7 @@ public record Survey(
             return Condition.SILENT;
         }
         HeldChunks chunks = there.get(ChunkFile.of(group, object, seat));
-        boolean held = chunks != null && chunks.finished();
+        boolean held = chunks != null && chunks.finished() && chunks.bytes() >= ChunkFile.bytesOf(object);
         return held || !wasThere(object, seat) ? Condition.HELD : Condition.LOST;
     }
 

@@ -172,9 +172,12 @@ class ChunkStoreTest {
         ChunkRequest groups = ChunkRequest.of(Operation.GROUPS, ChunkFile.before(GROUP), 0);
         assertThat(chunks.handle(groups)).isEqualTo(Bytes.EMPTY);
         assertProblem(Problem.MISSING, () -> chunks.handle(ChunkRequest.of(Operation.READ, FILE, 0)));
-        chunks.handle(ChunkRequest.of(Operation.BEGIN, FILE, 0));
+        assertProblem(Problem.DISK, () -> chunks.handle(ChunkRequest.of(Operation.BEGIN, FILE, 1L << 40)));
+        chunks.handle(ChunkRequest.of(Operation.BEGIN, FILE, 1));
         chunks.handle(ChunkRequest.of(Operation.WRITE, FILE, frame(FILE, 0)));
         chunks.handle(ChunkRequest.of(Operation.FINISH, FILE, 1));
+        full.handle(ChunkRequest.of(Operation.REPAIR, FILE, frame(FILE, 0))); // in place
+        assertProblem(Problem.DISK, () -> full.handle(ChunkRequest.of(Operation.REPAIR, FILE, frame(FILE, 1))));
         Bytes there = chunks.handle(ChunkRequest.of(Operation.READ, FILE, 0));
         assertThat(ChunkFrame.check(there, FILE, 0).chunk())
                 .isEqualTo(frame(FILE, 0).chunk());

@@ -7,9 +7,15 @@ import static io.quorate.wal.stripe.store.StoreCalls.read;
 import static io.quorate.wal.stripe.store.StoreCalls.rebuild;
 import static io.quorate.wal.stripe.store.StoreCalls.write;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.topology.NodeId;
+import io.quorate.wal.io.BlockFile;
+import io.quorate.wal.io.SimulatedDisk;
 import io.quorate.wal.stripe.StripedObject;
+import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import io.quorate.wal.stripe.store.Survey.Condition;
 import java.io.ByteArrayInputStream;
@@ -22,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** What happens to writers and rebuilds that live on, at each of their steps. */
@@ -111,6 +118,82 @@ class BadLuckTest {
             assertThat(held(world)).isEqualTo(4);
             return steps;
         });
+    }
+
+    @Test
+    void aDiskThatFillsLeavesAllOfAnObjectWithoutACopyOrNothing() throws IOException {
+        Set<Boolean> outcomes = new HashSet<>();
+        atEachStep(5, (world, step) -> {
+            world.setAside(new NodeId("n5"), ChunkUse.SPARE);
+            StripedStore store = world.client(Integer.MAX_VALUE, step, () -> world.fill(new NodeId("n1")));
+            boolean refused = catchThrowable(() -> writeWhole(store)) instanceof TooFewNodesException;
+            int steps = world.steps();
+            outcomes.add(refused);
+            if (refused) {
+                assertThat(world.objects()).isEqualTo(Listing.EMPTY);
+                world.setAside(new NodeId("n5"), ChunkUse.NORMAL);
+                writeWhole(world.client());
+            }
+            assertThat(held(world)).isEqualTo(4);
+            assertThat(read(world.client(), "a")).isEqualTo(content);
+            return steps;
+        });
+        assertThat(outcomes).hasSize(2);
+    }
+
+    private StripedObject writeWhole(StripedStore store) throws IOException {
+        NewObject wanted = new NewObject("a", form(RAID6), Optional.empty());
+        return store.batch().write(wanted, new ByteArrayInputStream(content), content.length);
+    }
+
+    /** Found by reading: it was chosen again and again, since it held the least, and each attempt gave its room back. */
+    @Test
+    void aNodeWithRoomForAPartOfAnObjectIsPassedOver() throws IOException {
+        for (int node = 1; node <= 5; node++) {
+            StripeWorld world = new StripeWorld(5, random);
+            NodeId tight = new NodeId("n" + node);
+            world.leaveRoom(tight, 3);
+            StripedObject object = writeWhole(world.client());
+            assertThat(object.nodes()).doesNotContain(tight);
+            assertThat(world.client().convert(object, form("rs:2+2")).nodes()).doesNotContain(tight);
+        }
+    }
+
+    @Test
+    void aFileThatWasCutCountsAsLostAndIsRebuilt() throws IOException {
+        StripeWorld world = new StripeWorld(4, random);
+        writeWhole(world.client());
+        SimulatedDisk disk = world.disk(new NodeId("n1"));
+        try (BlockFile file = disk.open(disk.names().get(0))) {
+            file.truncate(file.size() - 1);
+        }
+        assertThat(held(world)).isEqualTo(3);
+        assertThat(rebuild(world.client()).seats()).isOne();
+        assertThat(held(world)).isEqualTo(4);
+    }
+
+    @Test
+    void aWriterWhoseChunksWereCollectedDoesNotBlameTheNodes() throws IOException {
+        atEachStep(4, (world, step) -> {
+            StripedStore other = world.client();
+            Throwable failure = catchThrowable(() -> writeWhole(world.client(Integer.MAX_VALUE, step, () -> {
+                world.pass(TimeUnit.DAYS.toMillis(2));
+                assertThatCode(other::collect).doesNotThrowAnyException();
+            })));
+            assertThat(failure == null || failure instanceof RefusedException)
+                    .as("step %s: %s", step, failure)
+                    .isTrue();
+            return world.steps();
+        });
+    }
+
+    @Test
+    void whoRemovesWhatWasWrittenAnewMeanwhileIsToldThatItStays() throws IOException {
+        StripedStore store = new StripeWorld(4, random).client();
+        StripedObject first = writeWhole(store);
+        store.convert(first, form("raid1:2"));
+        assertThatThrownBy(() -> store.delete(first)).isInstanceOf(RefusedException.class);
+        assertThat(read(store, "a")).isEqualTo(content);
     }
 
     @Test

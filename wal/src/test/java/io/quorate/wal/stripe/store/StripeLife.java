@@ -139,8 +139,9 @@ final class StripeLife {
         Set<Optional<String>> both = new HashSet<>(before);
         both.add(Optional.of(mark(content)));
         possible.put(name, both);
-        if (perhapsDying(store ->
-                store.write(new NewObject(name, form, there).besideACopy(), new ByteArrayInputStream(content)))) {
+        NewObject whole = new NewObject(name, form, there);
+        NewObject wanted = random.nextBoolean() ? whole : whole.besideACopy();
+        if (perhapsDying(store -> store.write(wanted, new ByteArrayInputStream(content)))) {
             possible.put(name, Set.of(Optional.of(mark(content))));
         }
     }

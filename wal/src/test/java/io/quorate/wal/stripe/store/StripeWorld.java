@@ -53,7 +53,8 @@ final class StripeWorld {
     private static final class Node {
         SimulatedDisk disk = new SimulatedDisk();
         boolean down;
-        boolean full;
+        /** Chunks that fit in a file. */
+        long room = Long.MAX_VALUE;
     }
 
     /** Ends a client: no code of its own runs any more. */
@@ -110,7 +111,12 @@ final class StripeWorld {
 
     /** Takes no more bytes; all else works. */
     void fill(NodeId node) {
-        nodes.get(node).full = true;
+        leaveRoom(node, -1);
+    }
+
+    /** Takes no file of more chunks. */
+    void leaveRoom(NodeId node, long chunks) {
+        nodes.get(node).room = chunks;
     }
 
     /** How often any node was, by anybody. */
@@ -286,7 +292,8 @@ final class StripeWorld {
         if (node.down) {
             return unreachable();
         }
-        if (node.full
+        long chunks = request.number() + (request.operation() == Operation.BEGIN ? 0 : 1);
+        if (chunks > node.room
                 && Set.of(Operation.BEGIN, Operation.WRITE, Operation.REPAIR).contains(request.operation())) {
             return CompletableFuture.failedFuture(new ChunkException(Problem.DISK, "no room"));
         }
