@@ -87,10 +87,10 @@ public final class PromptAppenders implements RpcType {
         private volatile long toldIndex = -1;
         /** The follower needs a checkpoint, and may not be sent one: see {@link Witnesses#inPlaceOf}. */
         private volatile boolean withheld;
-        /** The last entry that was sent, and when. Used by the sender's thread alone. */
-        private long sentIndex = -1;
+        /** The last entry that was sent, perhaps by a sender that failed before this one, and when. Used by the sender's thread alone. */
+        private long sentIndex = getRaftLog().getNextIndex() - 1;
 
-        private long sentNanos;
+        private long sentNanos = System.nanoTime();
         /** As last seen; guarded by this. */
         private Thrift.Progress progress = new Thrift.Progress(-1, System.nanoTime());
 

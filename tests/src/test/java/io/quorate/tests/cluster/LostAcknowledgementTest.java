@@ -2,7 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
@@ -62,17 +62,20 @@ class LostAcknowledgementTest {
             cluster.intercept("n1", new Breaker());
             cluster.intercept("n2", new Breaker());
             toLose.set(1); // of the first entry of the term
-            HostedShard leader = cluster.leader(cluster.found(2, "s1", Ledger.NAME));
+            ShardDescriptor shard = cluster.found(2, "s1", Ledger.NAME);
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
             StripedCluster.patiently("the leader takes appends")
                     .until(
-                            () -> leader.append(record, WriteConcern.MAJORITY, PATIENCE)
+                            () -> cluster.leader(shard)
+                                    .append(record, WriteConcern.MAJORITY, PATIENCE)
                                     .join(),
                             Committed.class::isInstance);
             assertThat(toLose).hasValue(0);
 
             toLose.set(2);
-            assertThat(leader.append(record, WriteConcern.MAJORITY, PATIENCE).join())
+            assertThat(cluster.leader(shard)
+                            .append(record, WriteConcern.MAJORITY, PATIENCE)
+                            .join())
                     .isInstanceOf(Committed.class);
             assertThat(toLose).hasValue(0);
         }
