@@ -219,10 +219,7 @@ final class TopologyCommand extends CommandGroup {
                             "the cluster has changed while this waited; nothing was done, run it again");
                 }
             }
-            for (Step step : steps) {
-                output().progress(step + " ...");
-                admin.topology().apply(step);
-            }
+            admin.topology().apply(steps, step -> output().progress(step + " ..."));
             print(steps, Amount.of(steps.size(), "step", "steps") + " done");
         }
     }

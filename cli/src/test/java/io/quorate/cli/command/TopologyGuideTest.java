@@ -184,9 +184,23 @@ class TopologyGuideTest {
         done(handOver.get(0));
         awaitBoth(handOver.get(1), "0");
         refused("did not begin as a copy of it, or was not promoted", "topology apply split.yaml --yes");
-        handOver.subList(2, 5).forEach(this::done);
+        handOver.subList(2, 4).forEach(this::done);
+        assertNothingIsForGoodWhileAnotherRouteWouldBeStranded();
+        done(handOver.get(4));
+        done("topology apply ended.yaml --yes");
+        apply("routes: {z: none}");
         int before = written.get();
         await("writing goes on").atMost(PATIENCE).until(() -> written.get() > before + 100);
+    }
+
+    private void assertNothingIsForGoodWhileAnotherRouteWouldBeStranded() throws IOException {
+        apply("{shards: {stranger: {voters: 1}}, routes: {z: {hash: [users-1]}}}");
+        Files.writeString(directory.resolve("both.yaml"), "routes: {users: {hash: [users-2]}, z: {hash: [stranger]}}");
+        assertThat(run("topology apply both.yaml --yes").err()).contains("did not begin as a copy of it");
+        assertThat(done("topology show")).doesNotContain("hash: [users-2]");
+        apply("routes: {z: none}");
+        Files.writeString(directory.resolve("ended.yaml"), "routes: {z: {hash: [users-2]}}");
+        refused("route users sends keys to it as well", "topology apply ended.yaml --yes");
     }
 
     private void refused(String why, String line) {

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** The topology of a cluster, over the network: how it is, and the steps that change it. Blocking. API: stable. */
 public final class ClusterTopology {
@@ -71,28 +72,31 @@ public final class ClusterTopology {
                                 Optional.ofNullable(leaders.get(shard.shard().value()))));
             }
         }
-        Map<String, Optional<Route>> byName = new HashMap<>();
-        routes.path("routes").properties().forEach(route -> byName.put(route.getKey(), read(route.getValue())));
         Set<NodeId> silent = new TreeSet<>(zones.keySet());
         all.nodes().stream()
                 .filter(status -> !status.has("error"))
                 .forEach(status -> silent.remove(new NodeId(status.path("node").asText())));
-        return new Look(routes.path("version").asLong(), new Topology(zones, shards, byName), silent);
+        return new Look(routes.path("version").asLong(), new Topology(zones, shards, byName(routes)), silent);
     }
 
     /** Names of the routes that send keys to a shard, in order. */
     public List<String> routesTo(ShardId shard) {
-        return routes().path("routes").properties().stream()
-                .filter(route -> read(route.getValue())
+        return byName(routes()).entrySet().stream()
+                .filter(route -> route.getValue()
                         .filter(known -> known.shards().contains(shard))
                         .isPresent())
                 .map(Map.Entry::getKey)
-                .sorted()
                 .toList();
     }
 
     private JsonNode routes() {
         return calls.onLeader(MetadataShard.ID, "routes.list", ClusterCalls.none(), calls.deadline());
+    }
+
+    private static Map<String, Optional<Route>> byName(JsonNode routes) {
+        Map<String, Optional<Route>> byName = new TreeMap<>();
+        routes.path("routes").properties().forEach(route -> byName.put(route.getKey(), read(route.getValue())));
+        return byName;
     }
 
     private static JsonNode readable(Optional<JsonNode> list) {
@@ -137,11 +141,26 @@ public final class ClusterTopology {
     }
 
     /**
-     * Carries out a step, and waits until that is done. May be repeated.
+     * Carries out the steps of a plan, and waits until each is done. May be repeated. No route is changed before all were looked at.
      *
-     * @throws AdminException if it is refused, or was not confirmed
+     * @param begins hears of each step
+     * @throws AdminException if one is refused, or was not confirmed
      */
-    public void apply(Step step) {
+    public void apply(List<Step> steps, Consumer<Step> begins) {
+        List<Step.Send> sends = steps.stream()
+                .filter(Step.Send.class::isInstance)
+                .map(Step.Send.class::cast)
+                .toList();
+        for (Step step : steps) {
+            begins.accept(step);
+            if (sends.indexOf(step) == 0) {
+                sends.forEach(send -> send(send, sends, false));
+            }
+            apply(step, sends);
+        }
+    }
+
+    private void apply(Step step, List<Step.Send> sends) {
         if (step instanceof Step.Place place) {
             admin.placeNode(place.node(), place.zone());
         } else if (step instanceof Step.Create create) {
@@ -153,7 +172,7 @@ public final class ClusterTopology {
         } else if (step instanceof Step.Stripe stripe) {
             stripe(stripe);
         } else if (step instanceof Step.Send send) {
-            send(send.route(), send.to());
+            send(send, sends, true);
         } else {
             throw new AssertionError("unhandled: " + step);
         }
@@ -198,41 +217,43 @@ public final class ClusterTopology {
     /**
      * Whoever still goes by the old route writes to the shards named there. So those whose keys others get take no more writes, for good: they
      * are standbys already, and those that get their keys began as copies of them and have all of their log.
+     *
+     * @param all that the plan has
+     * @param forGood else it is only made sure that this would not be refused
      */
-    private void send(String name, Optional<Route> to) {
+    private void send(Step.Send step, List<Step.Send> all, boolean forGood) {
+        String name = step.route();
+        Optional<Route> to = step.to();
         JsonNode routes = routes();
+        Map<String, Optional<Route>> after = byName(routes);
+        all.forEach(send -> after.put(send.route(), send.to()));
         Optional<Route> last =
                 Optional.ofNullable(routes.path("last").get(name)).flatMap(ClusterTopology::read);
         Map<ShardId, Set<ShardId>> moves =
-                last.isPresent() && to.isPresent() ? moves(name, last.get(), to.get()) : Map.of();
+                last.isPresent() && to.isPresent() ? moves(name, last.get(), after) : Map.of();
         ObjectNode change = ClusterCalls.none().put("name", name).put("dryRun", true);
         last.ifPresent(route -> change.set("last", RouteJson.write(route)));
         to.ifPresent(route -> change.set("after", RouteJson.write(route)));
         change.putArray("split");
         moves.keySet().forEach(loser -> change.withArray("/split").add(loser.value()));
         calls.onLeader(MetadataShard.ID, "routes.change", change, calls.deadline());
-        handOver(moves);
-        calls.onLeader(MetadataShard.ID, "routes.change", change.put("dryRun", false), calls.deadline());
-    }
-
-    /** A plan does not know what a route was before it was ended. */
-    private static Map<ShardId, Set<ShardId>> moves(String name, Route last, Route to) {
-        try {
-            return Plan.moves(name, last, to);
-        } catch (IllegalArgumentException e) {
-            throw new AdminException("REFUSED", e.getMessage(), e);
+        Set<String> there = new TreeSet<>(admin.shards().path("shards").findValuesAsText("shard"));
+        moves.forEach((loser, gainers) -> {
+            if (there.contains(loser.value())) {
+                gainers.forEach(gainer -> handOver(loser, gainer, forGood));
+            }
+        });
+        if (forGood) {
+            calls.onLeader(MetadataShard.ID, "routes.change", change.put("dryRun", false), calls.deadline());
         }
     }
 
-    /** Nothing is for good before all was looked at. */
-    private void handOver(Map<ShardId, Set<ShardId>> moves) {
-        Set<String> there = new TreeSet<>(admin.shards().path("shards").findValuesAsText("shard"));
-        for (boolean forGood : new boolean[] {false, true}) {
-            moves.forEach((loser, gainers) -> {
-                if (there.contains(loser.value())) {
-                    gainers.forEach(gainer -> handOver(loser, gainer, forGood));
-                }
-            });
+    /** A plan does not know what a route was before it was ended. */
+    private static Map<ShardId, Set<ShardId>> moves(String name, Route last, Map<String, Optional<Route>> after) {
+        try {
+            return Plan.moves(name, last, after);
+        } catch (IllegalArgumentException e) {
+            throw new AdminException("REFUSED", e.getMessage(), e);
         }
     }
 

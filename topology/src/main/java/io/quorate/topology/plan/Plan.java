@@ -56,12 +56,14 @@ public final class Plan {
                 steps.add(stripe(now, shard, form, form.redundancy().get()));
             }
         });
+        Map<String, Optional<Route>> after = new TreeMap<>(now.routes());
+        after.putAll(wanted.routes());
         wanted.routes().forEach((name, route) -> {
             route.ifPresent(to -> to.shards().forEach(shard -> requireShard(now, wanted, shard, name)));
             Optional<Route> last = now.routes().getOrDefault(name, Optional.empty());
             if (!route.equals(last)) {
                 if (last.isPresent() && route.isPresent()) {
-                    moves(name, last.get(), route.get()).keySet().forEach(loser -> checkNotShared(now, wanted, loser));
+                    moves(name, last.get(), after);
                 }
                 steps.add(new Step.Send(name, route));
             }
@@ -72,9 +74,11 @@ public final class Plan {
     /**
      * By shard whose keys others get where a route changes, those.
      *
-     * @throws IllegalArgumentException if keys would have no shard any more, or a shard would lose only some
+     * @param after all routes as they will be, this one among them
+     * @throws IllegalArgumentException if keys would have no shard any more, or a shard would lose only some, by whichever route
      */
-    public static Map<ShardId, Set<ShardId>> moves(String name, Route last, Route to) {
+    public static Map<ShardId, Set<ShardId>> moves(String name, Route last, Map<String, Optional<Route>> after) {
+        Route to = after.get(name).orElseThrow();
         if (last.leavesOut(to)) {
             throw new IllegalArgumentException("by the new route " + name
                     + " some keys would have no shard any more, and could not be given to one later:"
@@ -87,13 +91,12 @@ public final class Plan {
                         + " would lose some of its keys and keep others; who loses"
                         + " keys takes no more writes: send all of them to copies of it, as docs/topology.md shows");
             }
+            checkNotShared(loser, after);
         }
         return moves;
     }
 
-    private static void checkNotShared(Topology now, Topology wanted, ShardId loser) {
-        Map<String, Optional<Route>> after = new TreeMap<>(now.routes());
-        after.putAll(wanted.routes());
+    private static void checkNotShared(ShardId loser, Map<String, Optional<Route>> after) {
         after.forEach((name, route) -> {
             if (route.filter(kept -> kept.shards().contains(loser)).isPresent()) {
                 throw new IllegalArgumentException("shard " + loser + " would take no more writes, and route " + name
