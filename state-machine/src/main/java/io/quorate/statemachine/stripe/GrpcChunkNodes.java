@@ -13,6 +13,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.stripe.chunk.ChunkAnswer;
 import io.quorate.wal.stripe.chunk.ChunkException;
 import io.quorate.wal.stripe.chunk.ChunkException.Problem;
+import io.quorate.wal.stripe.chunk.ChunkFile;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.chunk.ChunkRequest;
 import io.quorate.wal.stripe.chunk.ChunkUse;
@@ -93,9 +94,12 @@ public final class GrpcChunkNodes implements ChunkNodes, AutoCloseable {
     }
 
     private static long patienceSeconds(ChunkRequest request) {
+        ChunkFile file = request.file();
+        long readAll = READ_ALL_SECONDS + request.number() * file.chunkBytes() / READ_BYTES_PER_SECOND;
         return switch (request.operation()) {
-            case BEGIN, FINISH ->
-                READ_ALL_SECONDS + request.number() * request.file().chunkBytes() / READ_BYTES_PER_SECOND;
+            // in the first place of an object there is nothing yet
+            case BEGIN -> file.epoch().equals(file.version()) ? READ_ALL_SECONDS : readAll;
+            case FINISH -> readAll;
             case WRITE, REPAIR -> WRITE_SECONDS;
             case READ -> READ_SECONDS;
             default -> OTHERWISE_SECONDS;

@@ -150,7 +150,8 @@ final class LogTiering {
             // or all would let go of intact copies for a damaged one
             SealedSegment.open(file, Path.of(object.name()), segment.first()).check();
             // room for as many as go at once, or a node that has it for one would fail both, each time
-            written = batch.write(object, new Content(file, before), AT_ONCE * file.size());
+            written = batch.write(
+                    object, new Content(file, before), (object.bytesPerSecond() == 0 ? AT_ONCE : 1) * file.size());
         } catch (SegmentDamagedException e) {
             throw new IOException(
                     "the copy on this node is damaged, and no log behind it is moved until another member leads ('quorate leader transfer "
