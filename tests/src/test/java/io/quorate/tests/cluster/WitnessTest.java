@@ -14,6 +14,7 @@ import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
@@ -130,12 +131,22 @@ class WitnessTest {
     private void assertAllIsOn(String node) {
         write();
         assertThat(cluster.awaitLeader(shard)).isEqualTo(node);
-        acknowledged.forEach((lsn, payload) -> assertThat(replica(node)
-                        .query(Ledger.key(lsn), ReadConsistency.LINEARIZABLE, PATIENCE)
-                        .join()
-                        .value()
-                        .utf8())
-                .endsWith(payload));
+        acknowledged.forEach((lsn, payload) -> assertThat(read(node, lsn)).endsWith(payload));
+    }
+
+    /** Asks again as a client does: the first question to a voter that has just come back may meet the connection that failed. */
+    private String read(String node, Lsn lsn) {
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreExceptionsMatching(failure -> failure.getCause() instanceof ReadUnavailableException)
+                .until(
+                        () -> replica(node)
+                                .query(Ledger.key(lsn), ReadConsistency.LINEARIZABLE, PATIENCE)
+                                .join(),
+                        answer -> true)
+                .value()
+                .utf8();
     }
 
     private void assertWitnessHasNoState() throws IOException {
