@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * published. That leaves out most of the leader's check of the first segment, and none of the others.
  *
  * <p>The disk is measured in turn, with as many bytes: once alone, and once while a follower's copy of the round's segments is read. The
- * second is the most that any program can make of the round, whether the system still has the segments in memory or not.
+ * second shows what the disk leaves for the round, whether the system still has the segments in memory or not.
  */
 public final class TierBenchmark {
     private static final ShardId SHARD = new ShardId("bench");
