@@ -54,8 +54,11 @@
     <errorprone.version>2.53.0</errorprone.version>
     <awaitility.version>4.3.0</awaitility.version>
     <assertj.version>3.27.7</assertj.version>
-    <!-- Tests left out of a plain build: the long suites, which the profile below turns on. -->
-    <excludedTags>chaos | jmh</excludedTags>
+    <japicmp.version>0.27.0</japicmp.version>
+    <!-- The last line of Checkstyle that runs on Java 17. -->
+    <checkstyle.version>12.3.1</checkstyle.version>
+    <!-- Tests left out of a plain build: the long suites, which the profiles below turn on. -->
+    <excludedTags>integration | chaos | jmh</excludedTags>
     <includedTags/>
     <!-- Short tests do not get back what the optimising compiler takes of the processors; the long suites have it. -->
     <test.compiler.level>1</test.compiler.level>
@@ -99,6 +102,7 @@
       <dependency><groupId>org.apache.ozone</groupId><artifactId>hdds-common</artifactId><version>${ozone.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-common</artifactId><version>${hadoop.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version></dependency>
       <!-- Ratis' shaded gRPC names these annotations and does not bring them: for the compiler alone. -->
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
@@ -113,6 +117,34 @@
   </dependencies>
 
   <profiles>
+    <!-- Lints every build that compiles the tests. The launcher's build does not, and so it need not download Checkstyle. -->
+    <profile>
+      <id>lint</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint</id>
+                <phase>validate</phase>
+                <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The cluster tests that a plain build leaves out, and the rolling upgrade: mvn -B verify -Pintegration -->
+    <profile>
+      <id>integration</id>
+      <properties>
+        <includedTags>integration</includedTags>
+        <excludedTags>chaos | jmh</excludedTags>
+      </properties>
+    </profile>
     <!-- Real processes, kills, pauses, partitions, power loss: mvn -B verify -Pchaos. Minutes to hours; parts need root. -->
     <profile>
       <id>chaos</id>
@@ -186,6 +218,23 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-checkstyle-plugin</artifactId>
+          <version>3.6.0</version>
+          <dependencies>
+            <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>${checkstyle.version}</version></dependency>
+          </dependencies>
+          <configuration>
+            <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle/checkstyle.xml</configLocation>
+            <propertiesLocation>${maven.multiModuleProjectDirectory}/config/checkstyle/released.properties</propertiesLocation>
+            <includeTestSourceDirectory>true</includeTestSourceDirectory>
+            <sourceDirectories><directory>${project.build.sourceDirectory}</directory></sourceDirectories>
+            <testSourceDirectories><directory>${project.build.testSourceDirectory}</directory></testSourceDirectories>
+            <includeResources>false</includeResources>
+            <includeTestResources>false</includeTestResources>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
@@ -208,7 +257,12 @@
             <argLine>${test.jvm.args}</argLine>
             <forkCount>${test.jvms}</forkCount>
             <trimStackTrace>false</trimStackTrace>
+            <!-- No test, and no process that a test starts, asks a cloud's instance metadata service for credentials or a region. -->
+            <environmentVariables>
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            </environmentVariables>
             <systemPropertyVariables>
+              <aws.disableEc2Metadata>true</aws.disableEc2Metadata>
               <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
             </systemPropertyVariables>
