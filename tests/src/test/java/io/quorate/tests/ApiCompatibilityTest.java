@@ -1,0 +1,127 @@
+package io.quorate.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import japicmp.cmp.JApiCmpArchive;
+import japicmp.cmp.JarArchiveComparator;
+import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.model.AccessModifier;
+import japicmp.model.JApiBehavior;
+import japicmp.model.JApiClass;
+import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiParameter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import javassist.bytecode.AccessFlag;
+import javassist.bytecode.ClassFile;
+import javassist.bytecode.DuplicateMemberException;
+import javassist.bytecode.MethodInfo;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Programs that were written for the release still compile and link. {@link ApiSignatures} wrote the baseline. */
+class ApiCompatibilityTest {
+    private static final Path BASELINE = Path.of("src/test/api/ab0d2d4e.jar");
+    private static final String BYTES = "io.quorate.wal.log.Bytes";
+    private static final String APPLICATION = "io.quorate.statemachine.app.Application";
+    private static final String SHIPPING_CONFIG = "io.quorate.statemachine.ship.ShippingConfig";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void theStableApiHasNoBreakSinceTheRelease() throws IOException {
+        assertThat(breaks(currentClasses()))
+                .as("changes that break programs written for the release; add or deprecate instead")
+                .isEmpty();
+    }
+
+    @Test
+    void plantedBreaksAreFoundAndAnAdditionIsNotOne() throws IOException, DuplicateMemberException {
+        Map<String, ClassFile> classes = currentClasses();
+        classes.get(BYTES).getMethods().removeIf(method -> method.getName().equals("utf8"));
+        addMethod(classes.get(BYTES), "harmless", AccessFlag.PUBLIC | AccessFlag.NATIVE);
+        addMethod(classes.get(APPLICATION), "mustImplement", AccessFlag.PUBLIC | AccessFlag.ABSTRACT);
+        // This type is internal, but the stable NodeConfig exposes it.
+        classes.remove(SHIPPING_CONFIG);
+
+        assertThat(breaks(classes))
+                .contains(
+                        BYTES + ".utf8(java.lang.String): METHOD_REMOVED",
+                        APPLICATION + ".mustImplement(): METHOD_ADDED_TO_INTERFACE",
+                        SHIPPING_CONFIG + ": CLASS_REMOVED")
+                .noneMatch(finding -> finding.contains("harmless"));
+    }
+
+    private static void addMethod(ClassFile type, String name, int flags) throws DuplicateMemberException {
+        MethodInfo method = new MethodInfo(type.getConstPool(), name, "()V");
+        method.setAccessFlags(flags);
+        type.addMethod(method);
+    }
+
+    /** Returns this build's version of each baseline class that still exists. */
+    private static Map<String, ClassFile> currentClasses() throws IOException {
+        Map<String, ClassFile> classes = new TreeMap<>();
+        for (String name : ApiSignatures.classNames(BASELINE)) {
+            try (InputStream in = ClassLoader.getSystemResourceAsStream(ApiSignatures.entryName(name))) {
+                if (in != null) {
+                    classes.put(name, ApiSignatures.parse(in));
+                }
+            }
+        }
+        return classes;
+    }
+
+    private List<String> breaks(Map<String, ClassFile> classes) throws IOException {
+        Path current = directory.resolve("current.jar");
+        ApiSignatures.write(classes.values(), current);
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        options.setAccessModifier(AccessModifier.PROTECTED);
+        options.setNoAnnotations(true);
+        // With one common class path, the old classes would find their supertypes in the new build.
+        options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+        options.setOldClassPath(List.of(BASELINE.toString()));
+        options.setNewClassPath(List.of(current.toString()));
+        List<String> breaks = new ArrayList<>();
+        new JarArchiveComparator(options)
+                .compare(
+                        new JApiCmpArchive(BASELINE.toFile(), "released"),
+                        new JApiCmpArchive(current.toFile(), "current"))
+                .forEach(type -> collect(type, breaks));
+        return breaks;
+    }
+
+    private static void collect(JApiClass type, List<String> breaks) {
+        String name = type.getFullyQualifiedName();
+        collect(name, type, breaks);
+        collect(name + " superclass", type.getSuperclass(), breaks);
+        type.getInterfaces()
+                .forEach(parent -> collect(name + " implements " + parent.getFullyQualifiedName(), parent, breaks));
+        type.getFields().forEach(field -> collect(name + "." + field.getName(), field, breaks));
+        type.getConstructors().forEach(constructor -> collect(name, constructor, breaks));
+        type.getMethods().forEach(method -> {
+            collect(name + "." + method.getName(), method, breaks);
+            collect(name + "." + method.getName() + " return type", method.getReturnType(), breaks);
+        });
+    }
+
+    private static void collect(String name, JApiBehavior behavior, List<String> breaks) {
+        String signature = behavior.getParameters().stream()
+                .map(JApiParameter::getType)
+                .collect(Collectors.joining(", ", name + "(", ")"));
+        collect(signature, (JApiCompatibility) behavior, breaks);
+        behavior.getParameters().forEach(parameter -> collect(signature, parameter, breaks));
+    }
+
+    private static void collect(String name, JApiCompatibility element, List<String> breaks) {
+        element.getCompatibilityChanges().stream()
+                .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
+                .forEach(change -> breaks.add(name + ": " + change.getType()));
+    }
+}

@@ -1,0 +1,161 @@
+package io.quorate.tests;
+
+import io.quorate.tests.ApiMarks.Mark;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+import javassist.bytecode.AccessFlag;
+import javassist.bytecode.AttributeInfo;
+import javassist.bytecode.ClassFile;
+import javassist.bytecode.MethodInfo;
+import javassist.bytecode.SignatureAttribute;
+
+/**
+ * Writes and reads the API baseline: a jar with the signatures of the stable types and of every type that these signatures reach. The
+ * jar has no method bodies and no private members.
+ */
+final class ApiSignatures {
+    private static final Pattern OWN_TYPE = Pattern.compile("L(io/quorate/[\\w/$]+)");
+    private static final int EXPORTED = AccessFlag.PUBLIC | AccessFlag.PROTECTED;
+    private static final LocalDateTime FIXED_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
+
+    private ApiSignatures() {}
+
+    /** Takes the root of a compiled release tree and the jar to write. */
+    public static void main(String[] args) throws IOException {
+        Path root = Path.of(args[0]);
+        write(stableApi(compiledClasses(root), ApiMarks.read(root)), Path.of(args[1]));
+    }
+
+    private static Map<String, ClassFile> compiledClasses(Path root) throws IOException {
+        Map<String, ClassFile> classes = new TreeMap<>();
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.filter(path -> path.toString().matches(".*/target/classes/.*\\.class"))
+                    .toList()) {
+                try (InputStream in = Files.newInputStream(file)) {
+                    ClassFile type = parse(in);
+                    classes.put(type.getName(), type);
+                }
+            }
+        }
+        return classes;
+    }
+
+    private static Collection<ClassFile> stableApi(Map<String, ClassFile> classes, ApiMarks marks) {
+        Deque<ClassFile> pending = new ArrayDeque<>();
+        classes.values().stream()
+                .filter(type -> isExported(type) && isStable(type.getName(), marks))
+                .forEach(pending::add);
+        Map<String, ClassFile> api = new TreeMap<>();
+        while (!pending.isEmpty()) {
+            ClassFile type = pending.remove();
+            if (api.putIfAbsent(type.getName(), type) == null) {
+                strip(type);
+                Stream.concat(typesInSignatures(type), nestedTypes(type, classes))
+                        .filter(classes::containsKey)
+                        .map(classes::get)
+                        .forEach(pending::add);
+            }
+        }
+        return api.values();
+    }
+
+    /** A nested type is not found here, but through the type that encloses it. */
+    private static boolean isStable(String name, ApiMarks marks) {
+        int dot = name.lastIndexOf('.');
+        return !name.contains("$")
+                && marks.of(name.substring(0, dot), name.substring(dot + 1)).orElse(Mark.INTERNAL) == Mark.STABLE;
+    }
+
+    private static boolean isExported(ClassFile type) {
+        return (type.getAccessFlags() & EXPORTED) != 0;
+    }
+
+    private static Stream<String> nestedTypes(ClassFile type, Map<String, ClassFile> classes) {
+        Pattern nested = Pattern.compile(Pattern.quote(type.getName()) + "\\$[A-Z]\\w*");
+        return classes.keySet().stream()
+                .filter(name -> isExported(type) && nested.matcher(name).matches() && isExported(classes.get(name)));
+    }
+
+    private static void strip(ClassFile type) {
+        type.getFields().removeIf(field -> (field.getAccessFlags() & EXPORTED) == 0);
+        type.getMethods().removeIf(method -> (method.getAccessFlags() & EXPORTED) == 0);
+        type.getMethods().forEach(MethodInfo::removeCodeAttribute);
+        type.removeAttribute("BootstrapMethods");
+        type.removeAttribute("Record");
+        type.removeAttribute("PermittedSubclasses");
+        type.compact();
+    }
+
+    private static Stream<String> typesInSignatures(ClassFile type) {
+        List<String> names = new ArrayList<>(Arrays.asList(type.getInterfaces()));
+        names.add(type.getSuperclass());
+        StringBuilder signatures = new StringBuilder(generic(type.getAttribute(SignatureAttribute.tag)));
+        type.getFields().forEach(field -> signatures
+                .append(field.getDescriptor())
+                .append(generic(field.getAttribute(SignatureAttribute.tag))));
+        for (MethodInfo method : type.getMethods()) {
+            signatures.append(method.getDescriptor()).append(generic(method.getAttribute(SignatureAttribute.tag)));
+            if (method.getExceptionsAttribute() != null) {
+                names.addAll(Arrays.asList(method.getExceptionsAttribute().getExceptions()));
+            }
+        }
+        OWN_TYPE.matcher(signatures)
+                .results()
+                .forEach(match -> names.add(match.group(1).replace('/', '.')));
+        return names.stream();
+    }
+
+    private static String generic(AttributeInfo attribute) {
+        return attribute instanceof SignatureAttribute signature ? signature.getSignature() : "";
+    }
+
+    static ClassFile parse(InputStream in) throws IOException {
+        return new ClassFile(new DataInputStream(in));
+    }
+
+    static String entryName(String className) {
+        return className.replace('.', '/') + ".class";
+    }
+
+    static List<String> classNames(Path jar) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (ZipInputStream in = new ZipInputStream(Files.newInputStream(jar))) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                names.add(entry.getName().replaceFirst("\\.class$", "").replace('/', '.'));
+            }
+        }
+        return names;
+    }
+
+    static void write(Collection<ClassFile> classes, Path jar) throws IOException {
+        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
+            for (ClassFile type : classes) {
+                ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+                type.write(new DataOutputStream(bytes));
+                ZipEntry entry = new ZipEntry(entryName(type.getName()));
+                entry.setTimeLocal(FIXED_TIME);
+                out.putNextEntry(entry);
+                bytes.writeTo(out);
+            }
+        }
+    }
+}
