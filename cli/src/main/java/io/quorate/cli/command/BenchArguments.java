@@ -13,6 +13,7 @@ import io.quorate.cli.bench.quorate.QuorateSetup;
 import io.quorate.cli.bench.system.SystemUnderTest;
 import io.quorate.cli.node.DurationText;
 import io.quorate.cli.node.Preset;
+import io.quorate.cli.text.TerminalText;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.wal.log.ReadConsistency;
 import java.io.PrintWriter;
@@ -232,7 +233,7 @@ final class BenchArguments {
     private void measure(OperationKind kind, ReadConsistency consistency, ReadPreference preference) {
         PrintWriter err = spec.commandLine().getErr();
         Benchmark benchmark = new Benchmark(options(kind, consistency, preference), line -> {
-            err.println(line);
+            err.println(TerminalText.lines(line));
             err.flush();
         });
         Benchmark.Outcome outcome = BenchNodes.measure(benchmark::run);

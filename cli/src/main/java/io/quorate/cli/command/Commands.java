@@ -23,7 +23,7 @@ final class Commands {
     /** Whether the words ask for JSON on standard output: {@code --json}, and no file behind it where the command takes one. */
     static boolean wantsJson(CommandLine line, List<String> args) {
         int at = args.indexOf(JSON);
-        if (at < 0) {
+        if (at < 0 || args.subList(0, at).contains("--")) {
             return false;
         }
         OptionSpec option = line.getCommandSpec().findOption(JSON);

@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.text.TerminalText;
 import java.io.Console;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -16,7 +17,8 @@ final class Confirmation {
     /** Of the terminal that the command runs at, if it does; with JSON as output nobody is asked. */
     static Confirmation of(Output output) {
         Console console = output.json() ? null : System.console();
-        return new Confirmation(Optional.ofNullable(console).map(c -> question -> c.readLine("%s", question)));
+        return new Confirmation(
+                Optional.ofNullable(console).map(c -> question -> c.readLine("%s", TerminalText.lines(question))));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.quorate.cli.node.ArchiveKey;
 import io.quorate.cli.node.DurationText;
 import io.quorate.cli.node.Preset;
 import io.quorate.cli.node.SizeText;
+import io.quorate.cli.text.ProcessArguments;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -46,6 +47,7 @@ final class Converters {
 
     /** For all commands that the root has by now. */
     static void register(CommandLine root) {
+        root.registerConverter(Path.class, Converters::file);
         root.registerConverter(ShardId.class, text -> parsed(ShardId::new, text));
         root.registerConverter(NodeId.class, text -> parsed(NodeId::new, text));
         root.registerConverter(ShardFile.class, text -> parsed(ShardFile::parse, text));
@@ -366,6 +368,13 @@ final class Converters {
         if (text.isEmpty()) {
             throw new TypeConversionException("the name is empty");
         }
+        return file(text);
+    }
+
+    private static Path file(String text) {
+        ProcessArguments.objectionToFileName(text).ifPresent(objection -> {
+            throw new TypeConversionException(objection);
+        });
         return parsed(Path::of, text);
     }
 }

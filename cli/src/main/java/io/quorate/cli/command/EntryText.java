@@ -1,14 +1,12 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.text.TerminalText;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvCondition;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 
 /** Entries as a terminal can show them. Pure. */
@@ -72,27 +70,6 @@ final class EntryText {
 
     /** Text as it is, but control characters, bytes that are no text, and backslashes as escapes. */
     static String readable(Bytes bytes) {
-        StringBuilder text = new StringBuilder();
-        ByteBuffer rest = bytes.buffer();
-        CharBuffer decoded = CharBuffer.allocate(bytes.length());
-        while (rest.hasRemaining()) {
-            decoded.clear();
-            StandardCharsets.UTF_8.newDecoder().decode(rest, decoded, true);
-            decoded.flip().chars().forEach(c -> append(text, (char) c));
-            if (rest.hasRemaining()) { // where the decoder stopped
-                text.append(String.format("\\x%02x", rest.get()));
-            }
-        }
-        return text.toString();
-    }
-
-    private static void append(StringBuilder text, char c) {
-        if (c == '\\') {
-            text.append("\\\\");
-        } else if (Character.isISOControl(c)) {
-            text.append(String.format("\\x%02x", (int) c));
-        } else {
-            text.append(c);
-        }
+        return TerminalText.field(bytes);
     }
 }

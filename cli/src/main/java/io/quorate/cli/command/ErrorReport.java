@@ -2,7 +2,9 @@ package io.quorate.cli.command;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.text.TerminalText;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -55,7 +57,9 @@ final class ErrorReport implements IParameterExceptionHandler, IExecutionExcepti
         if (known.isPresent()) {
             return known.get();
         }
-        e.printStackTrace(err);
+        StringWriter trace = new StringWriter();
+        e.printStackTrace(new PrintWriter(trace));
+        err.print(TerminalText.lines(trace.toString()));
         err.flush();
         return new CommandFailure(
                 ExitCode.FAILED, "unexpected: " + e + " (a bug; the stack trace is on standard error)", e);
@@ -70,14 +74,14 @@ final class ErrorReport implements IParameterExceptionHandler, IExecutionExcepti
                 .put("message", message);
     }
 
-    private static void report(CommandLine line, boolean json, ExitCode code, String message) {
+    static void report(CommandLine line, boolean json, ExitCode code, String message) {
         if (json) {
             ObjectNode root = JsonNodeFactory.instance.objectNode();
             root.set("error", json(code, message));
-            line.getOut().println(root);
+            line.getOut().println(TerminalText.lines(root.toString()));
         }
         if (!json || line.getOut().checkError() || System.out.checkError()) {
-            line.getErr().println("quorate: " + message);
+            line.getErr().println("quorate: " + TerminalText.message(message));
             line.getErr().flush();
         }
     }

@@ -1,6 +1,7 @@
 package io.quorate.cli.command;
 
 import io.quorate.cli.process.ProcessFailedException;
+import io.quorate.cli.text.ProcessArguments;
 import io.quorate.cli.tls.TlsException;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.statemachine.identity.DataDirectoryException;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -45,6 +47,11 @@ final class Failures {
         }
         if (failure instanceof AdminException admin) {
             return Optional.of(ofAdmin(admin, false));
+        }
+        if (failure instanceof InvalidPathException path) {
+            String message =
+                    ProcessArguments.objectionToFileName(path.getInput()).orElse(path.getMessage());
+            return Optional.of(new CommandFailure(ExitCode.USAGE, message, failure));
         }
         if (failure instanceof InterruptedException) {
             return Optional.of(new CommandFailure(ExitCode.FAILED, "interrupted", failure));

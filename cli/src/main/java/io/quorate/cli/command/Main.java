@@ -1,7 +1,14 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.text.ProcessArguments;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine;
 
@@ -10,8 +17,22 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        int status = commandLine().execute(args);
-        System.exit(status);
+        Locale.setDefault(Locale.ROOT); // Numbers are printed with ASCII digits in any locale.
+        System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
+        System.exit(run(args));
+    }
+
+    private static int run(String[] decoded) {
+        CommandLine root =
+                commandLine(StandardOutput.ofProcess(), new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+        String[] args;
+        try {
+            args = ProcessArguments.asUtf8(decoded);
+        } catch (IllegalArgumentException e) {
+            ErrorReport.report(root, Commands.wantsJson(root, List.of(decoded)), ExitCode.USAGE, e.getMessage());
+            return ExitCode.USAGE.status();
+        }
+        return root.execute(args);
     }
 
     /** The whole command tree, writing to this process' standard output and error. */
@@ -27,6 +48,7 @@ public final class Main {
         root.setParameterExceptionHandler(errors);
         root.setExecutionExceptionHandler(errors);
         root.setCaseInsensitiveEnumValuesAllowed(true);
+        root.setExpandAtFiles(false); // A key or value may begin with @.
         root.setUsageHelpAutoWidth(true);
         Map<String, String> codes = new LinkedHashMap<>();
         for (ExitCode code : ExitCode.values()) {

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorate.cli.text.TerminalText;
+import io.quorate.cli.text.Utf8;
+import io.quorate.wal.log.Bytes;
 import java.io.PrintWriter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -41,19 +44,51 @@ final class Output {
     /** The same for what goes on whether anybody reads it or not. */
     void tell(Object value, String text) {
         PrintWriter out = spec.commandLine().getOut();
-        out.println(json() ? toJson(value) : text);
+        out.println(TerminalText.lines(json() ? toJson(value) : text));
         out.flush();
     }
 
-    /** Prints a line as it is. */
+    /** Prints text or JSON, with control characters escaped. */
     void line(String text) {
         line(spec, text);
     }
 
     /** The same for a command without this mixin. */
     static void line(CommandSpec spec, String text) {
-        spec.commandLine().getOut().println(text);
+        spec.commandLine().getOut().println(TerminalText.lines(text));
         requireTaken(spec);
+    }
+
+    /** Prints a user's data and a line end: byte for byte to a pipe or a file, escaped to a terminal. */
+    void data(Bytes data) {
+        if (isTerminal()) {
+            line(TerminalText.lines(data));
+            return;
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        Utf8.decode(data).ifPresentOrElse(out::print, () -> System.out.writeBytes(data.toArray()));
+        out.println();
+        requireTaken();
+    }
+
+    /**
+     * Begins a result that is printed page by page.
+     *
+     * @param array name of the JSON field that holds the rows
+     */
+    Listing listing(String array) {
+        return new Listing(spec, json(), array);
+    }
+
+    /** Prints as {@link #line} does, without the line end. */
+    static void part(CommandSpec spec, String text) {
+        spec.commandLine().getOut().print(TerminalText.lines(text));
+        requireTaken(spec);
+    }
+
+    /** Whether a terminal shows standard output. */
+    boolean isTerminal() {
+        return spec.commandLine().getOut() instanceof StandardOutput out && out.isTerminal();
     }
 
     /**
@@ -84,7 +119,7 @@ final class Output {
     /** What an operator must hear whatever the output looks like: on standard error. */
     void note(String text) {
         PrintWriter err = spec.commandLine().getErr();
-        err.println(text);
+        err.println(TerminalText.message(text));
         err.flush();
     }
 

@@ -160,6 +160,24 @@ class LauncherTest {
         assertThat(run.err()).contains("no such command");
     }
 
+    @Test
+    void fileNamesAreUtf8WhereTheLocaleIsMissingOrNotInstalled() throws Exception {
+        Path script = Files.writeString(temp.resolve("check"), """
+                #!/bin/sh
+                printf 'node: n1\\nlisten: 127.0.0.1:7001\\ndataDirectory: größe\\n' >"$2/grün.yaml"
+                "$1" node --check --config "$2/grün.yaml"
+                status=$?
+                rm "$2/grün.yaml"
+                exit $status
+                """);
+        executable(script);
+        for (String locale : new String[] {"C", "xx_XX.UTF-8"}) {
+            environment.put("LC_ALL", locale);
+            CommandRun run = run(script, root.resolve("quorate").toString(), temp.toString());
+            assertThat(run.out()).as(run.toString()).contains("grün.yaml is in order");
+        }
+    }
+
     /** The demonstration feeds the sources that it was started from. */
     @Test
     void theCommandIsToldWhereTheSourceTreeLies() throws Exception {

@@ -1,0 +1,5 @@
+/**
+ * Text at the boundary of the process. Arguments and output are UTF-8 in any locale, and control characters in users' text never
+ * reach a terminal. API: internal.
+ */
+package io.quorate.cli.text;
