@@ -14,9 +14,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -34,7 +32,10 @@ import picocli.CommandLine.Parameters;
             "",
             "Where a key is named, SHARD may also be a route ('quorate topology'), which finds the shard by the key.",
             "",
-            "Keys and values are UTF-8 text here. Unless told otherwise, reads are linearizable, and a write is durable on a majority "
+            "Keys and values are UTF-8 text in any locale. For other bytes, choose hex or base64 with --key-encoding and "
+                    + "--value-encoding. JSON output always holds text, or Base64 in keyBase64 and valueBase64.",
+            "",
+            "Unless told otherwise, reads are linearizable, and a write is durable on a majority "
                     + "when it is answered.",
             "",
             "A command that writes is a client of its own: it opens a writer session and closes it, which are entries of the log, too. "
@@ -61,27 +62,40 @@ import picocli.CommandLine.Parameters;
 final class KvCommand extends CommandGroup {
     /** What they have in common. */
     abstract static class OnShard extends OnOneShard implements Callable<Integer> {
+        @Mixin
+        private KvEncodings encodings;
+
         abstract ExitCode run(KvClient client, Output out);
+
+        KvEncodings encodings() {
+            return encodings;
+        }
+
+        /** A key as messages quote it. */
+        String quoted(Bytes key) {
+            return "'" + encodings.keys().field(key) + "'";
+        }
 
         void check(ShardDescriptor found) {
             ShardKinds.require(found, KvApplication.NAME);
         }
 
         /** The key by which a route finds the shard; empty for what concerns many keys. */
-        Optional<String> routedBy() {
+        Optional<Bytes> routedBy() {
             return Optional.empty();
         }
 
         @Override
         public Integer call() {
+            Optional<Bytes> key = routedBy();
             ShardDescriptor found;
             try {
                 found = cluster().find(output()::progress, shard());
             } catch (CommandFailure failure) {
                 boolean unknown = failure.getCause() instanceof AdminException e
                         && e.error().equals("UNKNOWN_SHARD");
-                if (unknown && routedBy().isPresent()) {
-                    return routed(Bytes.utf8(routedBy().get()), failure);
+                if (unknown && key.isPresent()) {
+                    return routed(key.get(), failure);
                 }
                 throw failure;
             }
@@ -118,13 +132,13 @@ final class KvCommand extends CommandGroup {
             return write.apply(client);
         }
 
-        String key() {
-            return key;
+        Bytes key() {
+            return encodings().key("KEY", key);
         }
 
         @Override
-        Optional<String> routedBy() {
-            return Optional.of(key);
+        Optional<Bytes> routedBy() {
+            return Optional.of(key());
         }
 
         @Override
@@ -140,21 +154,29 @@ final class KvCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
-            footer = {"  quorate kv put orders k1 v1", "  quorate kv put orders k1 v1 --concern all"})
+            footer = {
+                "  quorate kv put orders k1 v1",
+                "  quorate kv put orders k1 v1 --concern all",
+                "  quorate kv put orders k1 00ff --value-encoding hex"
+            })
     static final class Put extends OfWriter {
         @Parameters(index = "2", paramLabel = "VALUE", description = "The value.")
         private String value;
 
         @Override
         ExitCode run(KvClient client, Output out) {
-            return WriteOptions.print(writer(client).put(Bytes.utf8(key()), Bytes.utf8(value)), out);
+            return WriteOptions.print(writer(client).put(key(), encodings().value("VALUE", value)), out);
         }
     }
 
     /** Gets. */
     @Command(
             name = "get",
-            description = "Prints the value of a key; exits with 6 if there is none.",
+            description = {
+                "Prints the value of a key; exits with 6 if there is none.",
+                "",
+                "A pipe or a file gets the value byte for byte, and a line end. A terminal gets control characters escaped."
+            },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -170,16 +192,22 @@ final class KvCommand extends CommandGroup {
         private String key;
 
         @Override
-        Optional<String> routedBy() {
-            return Optional.of(key);
+        Optional<Bytes> routedBy() {
+            return Optional.of(encodings().key("KEY", key));
         }
 
         @Override
         ExitCode run(KvClient client, Output out) {
+            Bytes wanted = routedBy().orElseThrow();
             KvEntry entry = read.apply(client)
-                    .get(Bytes.utf8(key))
-                    .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no key '" + key + "'"));
-            out.print(json(entry), entry.value().utf8());
+                    .get(wanted)
+                    .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no key " + quoted(wanted)));
+            Encoding encoding = encodings().values();
+            if (out.json() || encoding != Encoding.TEXT) {
+                out.print(json(entry), encoding.field(entry.value()));
+            } else {
+                out.data(entry.value());
+            }
             return ExitCode.OK;
         }
     }
@@ -195,7 +223,7 @@ final class KvCommand extends CommandGroup {
     static final class Delete extends OfWriter {
         @Override
         ExitCode run(KvClient client, Output out) {
-            return WriteOptions.print(writer(client).delete(Bytes.utf8(key())), out);
+            return WriteOptions.print(writer(client).delete(key()), out);
         }
     }
 
@@ -244,18 +272,22 @@ final class KvCommand extends CommandGroup {
         ExitCode run(KvClient client, Output out) {
             KvDecision decision = writer(client)
                     .compareAndSet(
-                            Bytes.utf8(key()),
-                            expectation.absent ? Optional.empty() : Optional.of(Bytes.utf8(expectation.value)),
-                            update.remove ? Optional.empty() : Optional.of(Bytes.utf8(update.value)));
+                            key(),
+                            expectation.absent
+                                    ? Optional.empty()
+                                    : Optional.of(encodings().value("--expect", expectation.value)),
+                            update.remove
+                                    ? Optional.empty()
+                                    : Optional.of(encodings().value("--set", update.value)));
             if (decision.failure().isPresent()) {
                 throw new CommandFailure(
                         ExitCode.REFUSED,
                         decision.failure()
                                 .get()
                                 .actual()
-                                .map(entry -> "the value of '" + key() + "' is '"
-                                        + entry.value().utf8() + "'")
-                                .orElse("there is no key '" + key() + "'"));
+                                .map(entry -> "the value of " + quoted(key()) + " is '"
+                                        + encodings().values().field(entry.value()) + "'")
+                                .orElse("there is no key " + quoted(key())));
             }
             return WriteOptions.print(new KvWritten(Optional.of(decision.lsn()), decision.missing()), out);
         }
@@ -264,7 +296,12 @@ final class KvCommand extends CommandGroup {
     /** Scans. */
     @Command(
             name = "scan",
-            description = "Prints keys and values in key order.",
+            description = {
+                "Prints keys and values in key order: a line for each, with a tab between key and value.",
+                "",
+                "Control characters, backslashes and bytes that are not UTF-8 are escaped, also in a pipe. Each page is printed "
+                        + "when it arrives, so a scan that fails has printed the keys before the failure."
+            },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -290,24 +327,29 @@ final class KvCommand extends CommandGroup {
 
         @Override
         ExitCode run(KvClient client, Output out) {
-            List<KvEntry> entries = new ArrayList<>();
-            Optional<KvQuery.Range> rest = Optional.of(KvQuery.prefix(Bytes.utf8(prefix)));
-            while (rest.isPresent() && entries.size() < limit) {
-                KvQuery.Range range = rest.get().withLimit(Math.min(limit - entries.size(), KvQuery.MAX_LIMIT));
-                KvResult.Page page = read.apply(client).page(range);
-                entries.addAll(page.entries());
-                rest = page.next().map(range::continueAt);
+            KvClient reader = read.apply(client);
+            Optional<KvQuery.Range> rest =
+                    Optional.of(KvQuery.prefix(encodings().key("--prefix", prefix)));
+            Listing listing = out.listing("entries");
+            try {
+                while (rest.isPresent() && listing.size() < limit) {
+                    KvQuery.Range range = rest.get().withLimit(Math.min(limit - listing.size(), KvQuery.MAX_LIMIT));
+                    KvResult.Page page = reader.page(range);
+                    listing.add(page.entries(), KvCommand::json, this::row);
+                    rest = page.next().map(range::continueAt);
+                }
+            } catch (RuntimeException e) {
+                return listing.fail(e);
             }
-            StringBuilder text = new StringBuilder();
-            entries.forEach(entry -> text.append(entry.key().utf8())
-                    .append('\t')
-                    .append(entry.value().utf8())
-                    .append(System.lineSeparator()));
             boolean more = rest.isPresent();
-            out.print(
-                    Map.of("entries", entries.stream().map(KvCommand::json).toList(), "more", more),
-                    text + (more ? "(more; raise --limit)" : "(" + Amount.entries(entries.size()) + ")"));
+            listing.end(
+                    Map.of("more", more), more ? "(more; raise --limit)" : "(" + Amount.entries(listing.size()) + ")");
             return ExitCode.OK;
+        }
+
+        private String row(KvEntry entry) {
+            return encodings().keys().field(entry.key()) + "\t"
+                    + encodings().values().field(entry.value());
         }
     }
 

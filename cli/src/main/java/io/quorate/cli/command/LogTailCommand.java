@@ -1,9 +1,11 @@
 package io.quorate.cli.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.logapp.LogPage;
 import io.quorate.statemachine.subscribe.SameShard;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import java.io.BufferedOutputStream;
@@ -16,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Reads. */
@@ -24,7 +27,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints entries from an LSN on, one per line.",
             "",
-            "Of a shard with application 'log', what it keeps, byte for byte; of any other, the commands as they lie in its leader's "
+            "Of a shard with application 'log', what it keeps: byte for byte to a pipe or a file, and with control characters "
+                    + "escaped to a terminal. Of any other, the commands as they lie in its leader's "
                     + "log: those of 'kv' in words, of others with what is no text as \\xNN. That log is cut behind a checkpoint; "
                     + "the first entry that is left is named.",
             "",
@@ -77,6 +81,13 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     @Option(names = "--framed", description = "Print entries framed by lengths.")
     private boolean framed;
 
+    @Option(
+            names = "--encoding",
+            paramLabel = "ENCODING",
+            defaultValue = "text",
+            description = "How lines are written: text, hex or base64. Default: ${DEFAULT-VALUE}")
+    private Encoding encoding;
+
     /** Printed and not told to the slot's place yet. */
     private int entries;
 
@@ -88,6 +99,9 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (framed && encoding != Encoding.TEXT) {
+            throw new ParameterException(spec.commandLine(), "--encoding applies to lines, not to --framed");
+        }
         ShardDescriptor found = cluster().find(output()::progress, shard());
         Optional<SlotPlace> place = Optional.ofNullable(slot).map(name -> new SlotPlace(cluster(), found, name));
         if (place.isPresent()) {
@@ -131,7 +145,14 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         if (output().json()) {
             return follow ? EntryPrinter.objects(output()) : EntryPrinter.oneObject(output(), shard());
         }
-        return framed ? EntryPrinter.frames(out) : EntryPrinter.lines(out, lsn, EntryText.of(found.application()));
+        return framed ? EntryPrinter.frames(out) : EntryPrinter.lines(out, lsn, form(found.application()));
+    }
+
+    private EntryText.Form form(String application) {
+        boolean escaped = output().isTerminal() && application.equals(LogApplication.NAME);
+        return encoding != Encoding.TEXT || escaped
+                ? entry -> Bytes.utf8(encoding.field(entry))
+                : EntryText.of(application);
     }
 
     private Duration patience() {
