@@ -90,7 +90,14 @@ public final class InProcessCluster implements AutoCloseable {
                 cluster, new ShardId(shard), Generation.FIRST, application, 1, true, startAll(nodes)));
     }
 
-    private List<Peer> startAll(int nodes) {
+    /** Bootstraps a shard on the first nodes of those that {@link #startAll} started, so that tests can share a cluster. */
+    public ShardDescriptor bootstrap(int nodes, String shard, String application) {
+        return openEverywhere(
+                shard, application, peers.values().stream().limit(nodes).toList());
+    }
+
+    /** Starts nodes n1, n2, ... without a shard. */
+    public List<Peer> startAll(int nodes) {
         List<Peer> members = new ArrayList<>();
         for (int i = 1; i <= nodes; i++) {
             members.add(define("n" + i));

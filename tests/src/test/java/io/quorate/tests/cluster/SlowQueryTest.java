@@ -32,6 +32,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,10 +45,28 @@ class SlowQueryTest {
     private static final Bytes DEAF = Bytes.utf8("deaf");
     private static final Bytes QUICK = Bytes.utf8("quick");
 
-    @TempDir
-    Path directory;
+    /** Each test has a shard of its own on these three nodes. */
+    private static InProcessCluster cluster;
 
-    private final Slow application = new Slow();
+    @BeforeAll
+    static void startNodes(@TempDir Path directory) {
+        cluster = new InProcessCluster(directory, List.of(() -> application), UnaryOperator.identity());
+        cluster.startAll(3);
+    }
+
+    @AfterAll
+    static void stopNodes() {
+        cluster.close();
+    }
+
+    private static final Slow application = new Slow();
+
+    @BeforeEach
+    void resetApplication() {
+        application.begun.drainPermits();
+        application.interrupts.drainPermits();
+        application.mayEnd = new CountDownLatch(1);
+    }
 
     /** A slow query is answered when the test says so, or interrupted; a deaf one is not to be interrupted. */
     private static final class Slow implements Application {
@@ -119,78 +140,69 @@ class SlowQueryTest {
 
     @Test
     void aSlowQueryDelaysNoAppendAndNoOtherQueryHoweverItCameToBeReady() throws InterruptedException {
-        try (InProcessCluster cluster =
-                new InProcessCluster(directory, List.of(() -> application), UnaryOperator.identity())) {
-            ShardDescriptor descriptor = cluster.found(3, "s1", "slow");
-            HostedShard leader = cluster.leader(descriptor);
-            Lsn first = write(leader, "first");
+        ShardDescriptor descriptor = cluster.bootstrap(3, "ready", "slow");
+        HostedShard leader = cluster.leader(descriptor);
+        Lsn first = write(leader, "first");
 
-            // ready at once, in the caller's thread
-            CompletableFuture<QueryResult> eventual = leader.query(SLOW, ReadConsistency.EVENTUAL, PATIENCE);
-            begins();
-            othersAreServed(leader);
-            ends(eventual);
+        // ready at once, in the caller's thread
+        CompletableFuture<QueryResult> eventual = leader.query(SLOW, ReadConsistency.EVENTUAL, PATIENCE);
+        begins();
+        othersAreServed(leader);
+        ends(eventual);
 
-            // ready when the probe has its majority
-            CompletableFuture<QueryResult> linearizable = leader.query(SLOW, ReadConsistency.LINEARIZABLE, PATIENCE);
-            begins();
-            othersAreServed(leader);
-            ends(linearizable);
+        // ready when the probe has its majority
+        CompletableFuture<QueryResult> linearizable = leader.query(SLOW, ReadConsistency.LINEARIZABLE, PATIENCE);
+        begins();
+        othersAreServed(leader);
+        ends(linearizable);
 
-            // ready when an entry is applied
-            Lsn next = new Lsn(leader.status().applied().value() + 1);
-            CompletableFuture<QueryResult> session = leader.query(SLOW, new ReadConsistency.Session(next), PATIENCE);
-            assertThat(write(leader, "awaited")).isEqualTo(next).isGreaterThan(first);
-            begins();
-            othersAreServed(leader);
-            ends(session);
-        }
+        // ready when an entry is applied
+        Lsn next = new Lsn(leader.status().applied().value() + 1);
+        CompletableFuture<QueryResult> session = leader.query(SLOW, new ReadConsistency.Session(next), PATIENCE);
+        assertThat(write(leader, "awaited")).isEqualTo(next).isGreaterThan(first);
+        begins();
+        othersAreServed(leader);
+        ends(session);
     }
 
     @Test
     void aReplicaThatClosesInterruptsTheQueryThatItIsAnswering() throws Exception {
-        try (InProcessCluster cluster =
-                new InProcessCluster(directory, List.of(() -> application), UnaryOperator.identity())) {
-            ShardDescriptor descriptor = cluster.found(1, "s1", "slow");
-            String node = cluster.awaitLeader(descriptor);
-            CompletableFuture<QueryResult> slow =
-                    cluster.shard(node, descriptor).query(SLOW, ReadConsistency.EVENTUAL, PATIENCE);
-            begins();
-            cluster.host(node).reopen(descriptor.shard());
-            assertThat(slow)
-                    .failsWithin(PATIENCE)
-                    .withThrowableThat()
-                    .havingCause()
-                    .isInstanceOf(ReadUnavailableException.class)
-                    .withMessageContaining("closing on this node");
-            assertThat(write(cluster.leader(descriptor), "after")).isNotNull();
-        }
+        ShardDescriptor descriptor = cluster.bootstrap(1, "closing", "slow");
+        String node = cluster.awaitLeader(descriptor);
+        CompletableFuture<QueryResult> slow =
+                cluster.shard(node, descriptor).query(SLOW, ReadConsistency.EVENTUAL, PATIENCE);
+        begins();
+        cluster.host(node).reopen(descriptor.shard());
+        assertThat(slow)
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(ReadUnavailableException.class)
+                .withMessageContaining("closing on this node");
+        assertThat(write(cluster.leader(descriptor), "after")).isNotNull();
     }
 
     @Test
     void aQueryThatDoesNotReturnKeepsItsStateAndLetsItsReplicaClose() throws Exception {
-        try (InProcessCluster cluster =
-                new InProcessCluster(directory, List.of(() -> application), UnaryOperator.identity())) {
-            ShardDescriptor descriptor = cluster.found(1, "s1", "slow");
-            String node = cluster.awaitLeader(descriptor);
-            write(cluster.leader(descriptor), "before");
-            CompletableFuture<QueryResult> deaf =
-                    cluster.shard(node, descriptor).query(DEAF, ReadConsistency.EVENTUAL, PATIENCE);
-            begins();
-            CompletableFuture<Void> reopened = CompletableFuture.runAsync(() -> reopen(cluster, node, descriptor));
-            assertThat(reopened)
-                    .as("closed, and not opened while its state is read")
-                    .failsWithin(PATIENCE)
-                    .withThrowableThat()
-                    .withStackTraceContaining("is in use by another store of this process");
-            assertThat(application.interrupts.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
-            application.mayEnd.countDown();
-            assertThat(deaf).succeedsWithin(PATIENCE);
-            Awaitility.await("opened by itself")
-                    .atMost(PATIENCE)
-                    .until(() -> cluster.shard(node, descriptor).status().leads());
-            assertThat(write(cluster.leader(descriptor), "after")).isNotNull();
-        }
+        ShardDescriptor descriptor = cluster.bootstrap(1, "deaf", "slow");
+        String node = cluster.awaitLeader(descriptor);
+        write(cluster.leader(descriptor), "before");
+        CompletableFuture<QueryResult> deaf =
+                cluster.shard(node, descriptor).query(DEAF, ReadConsistency.EVENTUAL, PATIENCE);
+        begins();
+        CompletableFuture<Void> reopened = CompletableFuture.runAsync(() -> reopen(cluster, node, descriptor));
+        assertThat(reopened)
+                .as("closed, and not opened while its state is read")
+                .failsWithin(PATIENCE)
+                .withThrowableThat()
+                .withStackTraceContaining("is in use by another store of this process");
+        assertThat(application.interrupts.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
+        application.mayEnd.countDown();
+        assertThat(deaf).succeedsWithin(PATIENCE);
+        Awaitility.await("opened by itself")
+                .atMost(PATIENCE)
+                .until(() -> cluster.shard(node, descriptor).status().leads());
+        assertThat(write(cluster.leader(descriptor), "after")).isNotNull();
     }
 
     private static void reopen(InProcessCluster cluster, String node, ShardDescriptor descriptor) {
@@ -203,21 +215,17 @@ class SlowQueryTest {
 
     @Test
     void aClientsSlowQueryDelaysNothingElseOnItsConnection() throws InterruptedException {
-        try (InProcessCluster cluster =
-                new InProcessCluster(directory, List.of(() -> application), UnaryOperator.identity())) {
-            ShardDescriptor descriptor = cluster.found(1, "s1", "slow");
-            cluster.awaitLeader(descriptor);
-            try (QuorateClient client = cluster.client(UnaryOperator.identity())) {
-                ShardClient shard = client.shard(descriptor.shard());
-                assertThat(shard.appendAndWait(Bytes.utf8("first"))).isInstanceOf(Committed.class);
-                CompletableFuture<QueryResult> slow =
-                        shard.query(SLOW, ReadConsistency.EVENTUAL, ReadPreference.PRIMARY);
-                begins();
-                assertThat(shard.appendAndWait(Bytes.utf8("meanwhile"))).isInstanceOf(Committed.class);
-                assertThat(shard.query(QUICK, ReadConsistency.EVENTUAL, ReadPreference.PRIMARY))
-                        .succeedsWithin(PATIENCE);
-                ends(slow);
-            }
+        ShardDescriptor descriptor = cluster.bootstrap(1, "client", "slow");
+        cluster.awaitLeader(descriptor);
+        try (QuorateClient client = cluster.client(UnaryOperator.identity())) {
+            ShardClient shard = client.shard(descriptor.shard());
+            assertThat(shard.appendAndWait(Bytes.utf8("first"))).isInstanceOf(Committed.class);
+            CompletableFuture<QueryResult> slow = shard.query(SLOW, ReadConsistency.EVENTUAL, ReadPreference.PRIMARY);
+            begins();
+            assertThat(shard.appendAndWait(Bytes.utf8("meanwhile"))).isInstanceOf(Committed.class);
+            assertThat(shard.query(QUICK, ReadConsistency.EVENTUAL, ReadPreference.PRIMARY))
+                    .succeedsWithin(PATIENCE);
+            ends(slow);
         }
     }
 }

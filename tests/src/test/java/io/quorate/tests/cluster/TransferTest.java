@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroup;
@@ -27,6 +28,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicies;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,45 +38,58 @@ import org.junit.jupiter.api.io.TempDir;
 class TransferTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    /** Each test has a shard of its own on these three nodes. */
+    private static InProcessCluster cluster;
+
+    @BeforeAll
+    static void startNodes(@TempDir Path directory) {
+        cluster = new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity());
+        cluster.startAll(3);
+    }
+
+    @BeforeEach
+    void restartStoppedNodes() {
+        Stream.of("n1", "n2", "n3")
+                .filter(node -> !cluster.runningNodes().contains(node))
+                .forEach(cluster::start);
+    }
+
+    @AfterAll
+    static void stopNodes() {
+        cluster.close();
+    }
 
     @Test
     void transfersOneAfterTheOtherLoseRepeatAndRefuseNothing() {
-        try (InProcessCluster cluster =
-                new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
-            ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            try (QuorateClient client = cluster.client(UnaryOperator.identity());
-                    Load load = Load.start(client.shard(shard.shard()), 8, 0)) {
-                for (int i = 0; i < 12; i++) {
-                    load.awaitMore(20);
-                    Peer heir = cluster.peer(cluster.follower(shard));
-                    cluster.leader(shard)
-                            .membership()
-                            .transferLeadership(heir.id(), PATIENCE)
-                            .join();
-                    assertThat(cluster.shard(heir.id().node().value(), shard)
-                                    .status()
-                                    .leads())
-                            .as(heir + " leads")
-                            .isTrue();
-                }
-                load.stop();
-                assertThat(load.unacknowledged()).isEmpty();
-                Replicas.assertEqualState(cluster, shard);
-                for (String node : cluster.runningNodes()) {
-                    Replicas.assertExactlyOnce(cluster.shard(node, shard), load.acknowledged());
-                }
+        ShardDescriptor shard = cluster.bootstrap(3, "repeated", Ledger.NAME);
+        try (QuorateClient client = cluster.client(UnaryOperator.identity());
+                Load load = Load.start(client.shard(shard.shard()), 8, 0)) {
+            for (int i = 0; i < 12; i++) {
+                load.awaitMore(20);
+                Peer heir = cluster.peer(cluster.follower(shard));
+                cluster.leader(shard)
+                        .membership()
+                        .transferLeadership(heir.id(), PATIENCE)
+                        .join();
+                assertThat(cluster.shard(heir.id().node().value(), shard)
+                                .status()
+                                .leads())
+                        .as(heir + " leads")
+                        .isTrue();
+            }
+            load.stop();
+            assertThat(load.unacknowledged()).isEmpty();
+            Replicas.assertEqualState(cluster, shard);
+            for (String node : cluster.runningNodes()) {
+                Replicas.assertExactlyOnce(cluster.shard(node, shard), load.acknowledged());
             }
         }
     }
 
     @Test
     void aLeaderWhoseHeirCannotBeReachedGoesOnWithWhatItHeldBack() {
-        try (Partition partition = new Partition();
-                InProcessCluster cluster =
-                        new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
-            ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
+        try (Partition partition = new Partition()) {
+            ShardDescriptor shard = cluster.bootstrap(3, "unreachable", Ledger.NAME);
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
                     Load load = Load.start(client.shard(shard.shard()), 8, 0)) {
                 load.awaitMore(20);
@@ -95,27 +112,23 @@ class TransferTest {
 
     @Test
     void aLeaderThatRatisLetsAppendNothingBehindAFailedTransferResigns() throws IOException {
-        try (InProcessCluster cluster =
-                new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
-            ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            LogStatus before = cluster.leader(shard).status();
-            Peer heir = cluster.peer(cluster.follower(shard));
-            cluster.stop(heir.id().node().value());
-            try (RaftClient raw = raw(shard, before)) {
-                // as Ratis leaves it behind where its call to the heir fails at once: handing over, and nobody ends it
-                CompletableFuture<?> endless = CompletableFuture.supplyAsync(() -> transfer(raw, heir));
-                LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("behind the transfer"));
-                Awaitility.await("another term, in which appends are taken")
-                        .atMost(PATIENCE)
-                        .until(() -> {
-                            HostedShard leader = cluster.leader(shard);
-                            AppendOutcome outcome = leader.append(record, WriteConcern.MAJORITY, Duration.ofSeconds(5))
-                                    .join();
-                            return outcome instanceof Committed
-                                    && leader.status().epoch() > before.epoch();
-                        });
-                assertThat(endless).succeedsWithin(PATIENCE);
-            }
+        ShardDescriptor shard = cluster.bootstrap(3, "failed", Ledger.NAME);
+        LogStatus before = cluster.leader(shard).status();
+        Peer heir = cluster.peer(cluster.follower(shard));
+        cluster.stop(heir.id().node().value());
+        try (RaftClient raw = raw(shard, before)) {
+            // as Ratis leaves it behind where its call to the heir fails at once: handing over, and nobody ends it
+            CompletableFuture<?> endless = CompletableFuture.supplyAsync(() -> transfer(raw, heir));
+            LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("behind the transfer"));
+            Awaitility.await("another term, in which appends are taken")
+                    .atMost(PATIENCE)
+                    .until(() -> {
+                        HostedShard leader = cluster.leader(shard);
+                        AppendOutcome outcome = leader.append(record, WriteConcern.MAJORITY, Duration.ofSeconds(5))
+                                .join();
+                        return outcome instanceof Committed && leader.status().epoch() > before.epoch();
+                    });
+            assertThat(endless).succeedsWithin(PATIENCE);
         }
     }
 
