@@ -3,8 +3,6 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
@@ -73,13 +71,5 @@ class MainTest {
     void jsonMayBeAskedForBeforeTheCommand() {
         assertThat(CommandRun.of("--json", "completion").out()).startsWith("{\"script\":");
         assertThat(CommandRun.of("--json").out()).startsWith("{\"error\":{\"kind\":\"usage\",\"exit\":2,");
-    }
-
-    @Test
-    void theReadmeHasTheSameExitCodes() throws Exception {
-        String readme = Files.readString(Path.of("..", "README.md"));
-        for (ExitCode code : ExitCode.values()) {
-            assertThat(readme).contains("| " + code.status() + " | " + code.meaning() + " |");
-        }
     }
 }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The README's Java, as it stands: put into a program that gives its lines what they speak of, compiled, and run in a JVM of its own. (The
- * program around the first block, the whole host, is the README's own: {@code ReadmeTest} runs that.)
+ * Puts the Java blocks of docs/embedding.md and of the guide, unchanged, into a program that declares the variables they use. The program
+ * is compiled with the README's {@code Tally} and run in its own JVM. {@code ReadmeTest} runs the README's own main method.
  */
 class ReadmeCodeTest {
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\\n(.*?)```", Pattern.DOTALL);
@@ -72,6 +72,44 @@ class ReadmeCodeTest {
                     System.out.println("the kit passed it");
                     host(args[0]);
                     door(args[1]);
+                    configured(args[2], args[2], Path.of("configured"), Optional.empty());
+                    threeNodes(args[3], args[4], args[5]);
+                }
+
+                static void configured(String advertisedAddress, String listenAddress, Path dataDirectory, Optional<TlsFiles> tls)
+                        throws Exception {
+                    CONFIGURED
+                    try (stores; node; ClusterAdmin admin = ClusterAdmin.of(advertisedAddress)) {
+                        admin.init(1);
+                        admin.createShard(new ShardId("fruit"), "tally", List.of(), 1);
+                        System.out.println("a configured node counts " + count(advertisedAddress));
+                    }
+                }
+
+                static QuorateNode start(String name, String address) throws Exception {
+                    Path dataDirectory = Path.of(name).toAbsolutePath();
+                    START
+                    return node;
+                }
+
+                static void threeNodes(String address1, String address2, String address3) throws Exception {
+                    try (QuorateNode e1 = start("e1", address1);
+                            QuorateNode e2 = start("e2", address2);
+                            QuorateNode e3 = start("e3", address3)) {
+                        for (int repeat = 0; repeat < 2; repeat++) {
+                            FORM
+                        }
+                        System.out.println("three nodes count " + count(address1, address2, address3));
+                    }
+                }
+
+                static String count(String... seeds) {
+                    try (QuorateClient client =
+                            QuorateClient.create(ClientConfig.of(seeds).withTimeout(Duration.ofSeconds(60)))) {
+                        ShardClient fruit = client.shard(new ShardId("fruit"));
+                        fruit.appendAndWait(Bytes.utf8("apples"));
+                        return fruit.queryAndWait(Bytes.utf8("apples")).value().utf8();
+                    }
                 }
 
                 static void host(String address) throws Exception {
@@ -107,14 +145,10 @@ class ReadmeCodeTest {
     @TempDir
     private Path directory;
 
-    /** The blocks of Java below a heading. */
-    private static List<String> blocks(String heading) throws IOException {
-        String text = Files.readString(Path.of("..", "README.md"));
-        int begin = text.indexOf("\n" + heading + "\n");
-        assertThat(begin).as(heading).isNotNegative();
-        int end = text.indexOf("\n#", begin + heading.length() + 2);
+    /** The Java blocks of a page. */
+    private static List<String> blocks(String page) throws IOException {
         List<String> blocks = new ArrayList<>();
-        Matcher block = BLOCK.matcher(text.substring(begin, end < 0 ? text.length() : end));
+        Matcher block = BLOCK.matcher(Files.readString(Path.of("..", page)));
         while (block.find()) {
             if (block.group(1).equals("java")) {
                 blocks.add(block.group(2));
@@ -125,23 +159,33 @@ class ReadmeCodeTest {
 
     @Test
     void everyBlockOfJavaIsCompiledAndRunAsItStands() throws Exception {
-        List<String> embed = blocks("## Embed it");
-        List<String> kit = blocks("### Test your apply function");
-        assertThat(embed)
-                .as("the host, keys and values, the state machine alone")
-                .hasSize(3);
-        assertThat(kit).hasSize(1);
-        Path host = Files.writeString(directory.resolve("Tally.java"), embed.get(0));
+        List<String> embedding = blocks("docs/embedding.md");
+        List<String> guide = blocks("docs/replication-ha-guide.md");
+        assertThat(embedding)
+                .as("a configured node, keys and values, the state machine alone, the kit")
+                .hasSize(4);
+        assertThat(guide).as("starting a node, forming the cluster").hasSize(2);
+        Path host = Files.writeString(
+                directory.resolve("Tally.java"), blocks("README.md").get(0));
         Path program = Files.writeString(
                 directory.resolve("Program.java"),
-                imports(kit.get(0))
-                        + PROGRAM.replace("KIT\n", withoutImports(kit.get(0)))
-                                .replace("KV\n", embed.get(1))
-                                .replace("DOOR\n", embed.get(2)));
+                imports(embedding.get(3))
+                        + PROGRAM.replace("CONFIGURED\n", embedding.get(0))
+                                .replace("KV\n", embedding.get(1))
+                                .replace("DOOR\n", embedding.get(2))
+                                .replace("KIT\n", withoutImports(embedding.get(3)))
+                                .replace("START\n", guide.get(0))
+                                .replace("FORM\n", guide.get(1)));
         compile(host, program);
-        List<Integer> ports = FreePorts.pick(2);
-        assertThat(run("Program", "127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1)))
-                .contains("the kit passed it", "apple is 4", "apples: 1 at lsn 1");
+        String[] addresses =
+                FreePorts.pick(6).stream().map(port -> "127.0.0.1:" + port).toArray(String[]::new);
+        assertThat(run("Program", addresses))
+                .contains(
+                        "the kit passed it",
+                        "apple is 4",
+                        "apples: 1 at lsn 1",
+                        "a configured node counts 1",
+                        "three nodes count 1");
     }
 
     private static String imports(String block) {
