@@ -1,8 +1,8 @@
 package io.quorate.cli.node;
 
+import io.quorate.cli.setting.SmallFile;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 
@@ -20,7 +20,7 @@ public final class ArchiveKey {
     public static Bytes read(Path file) {
         String text;
         try {
-            text = Files.readString(file).strip();
+            text = SmallFile.text(file).strip();
         } catch (IOException e) {
             throw new IllegalArgumentException(file + " cannot be read: " + e.getMessage(), e);
         }

@@ -1,8 +1,8 @@
 package io.quorate.cli.node;
 
+import io.quorate.cli.setting.SmallFile;
 import io.quorate.statemachine.ship.ShipSeal;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 
@@ -19,7 +19,7 @@ final class ShippingKey {
     static ShipSeal seal(Path file) {
         byte[] key;
         try {
-            key = Files.readAllBytes(file);
+            key = SmallFile.bytes(file);
         } catch (IOException e) {
             throw new IllegalArgumentException(file + " cannot be read: " + e.getMessage(), e);
         }

@@ -13,7 +13,7 @@ final class Spelling {
     static Optional<String> closest(String word, Collection<String> candidates) {
         int limit = Math.max(1, word.length() / 3);
         return candidates.stream()
-                .filter(c -> distance(word, c) <= limit)
+                .filter(c -> Math.abs(word.length() - c.length()) <= limit && distance(word, c) <= limit)
                 .min(Comparator.comparingInt(c -> distance(word, c)));
     }
 

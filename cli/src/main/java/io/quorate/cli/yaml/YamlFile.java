@@ -1,9 +1,8 @@
 package io.quorate.cli.yaml;
 
+import io.quorate.cli.setting.SmallFile;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,20 +17,15 @@ public final class YamlFile {
     /**
      * Text of a file.
      *
-     * @throws ConfigException if there is none
+     * @throws ConfigException if there is none, or it is larger than {@link SmallFile#MAX_BYTES}
      */
     public static String read(Path file) {
-        String problem;
         try {
-            return Files.readString(file);
-        } catch (NoSuchFileException e) {
-            problem = "there is no such file";
-        } catch (CharacterCodingException e) {
-            problem = "is not UTF-8 text";
+            return SmallFile.text(file);
         } catch (IOException e) {
-            problem = "cannot be read: " + e.getMessage();
+            String problem = Files.notExists(file) ? "there is no such file" : "cannot be read: " + e.getMessage();
+            throw new ConfigException(file.toString(), List.of(new ConfigProblem(0, problem)));
         }
-        throw new ConfigException(file.toString(), List.of(new ConfigProblem(0, problem)));
     }
 
     /**
@@ -51,11 +45,13 @@ public final class YamlFile {
         return made.get();
     }
 
-    /** Line of a setting at the top level of a file that was taken before; 0 if it is not there. */
+    /** Line of a setting at the top level of a file that was taken before; 0 if it is not there, or the file is a pipe. */
     public static int lineOf(Path file, String setting) throws IOException {
-        YamlValue.Entry entry = YamlReader.read(file.toString(), Files.readString(file))
-                .entries()
-                .get(setting);
+        if (!Files.isRegularFile(file)) {
+            return 0;
+        }
+        YamlValue.Entry entry =
+                YamlReader.read(file.toString(), SmallFile.text(file)).entries().get(setting);
         return entry == null ? 0 : entry.line();
     }
 }

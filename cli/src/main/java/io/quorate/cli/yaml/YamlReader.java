@@ -1,9 +1,13 @@
 package io.quorate.cli.yaml;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+import io.quorate.cli.setting.SmallFile;
 import io.quorate.cli.yaml.YamlValue.Entry;
 import io.quorate.cli.yaml.YamlValue.Mapping;
 import io.quorate.cli.yaml.YamlValue.Scalar;
@@ -14,14 +18,23 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
-/** Reads one YAML document into values that know their lines. Anchors, aliases and keys that occur twice are refused. */
+/**
+ * Reads one YAML or JSON document into values that know their lines. Aliases, keys that occur twice and deep nesting are refused,
+ * so the values never take much more memory than the text.
+ */
 final class YamlReader {
-    private final String file;
-    private final YAMLParser parser;
+    private static final int MAX_DEPTH = 32;
+    /** The time that the YAML scanner takes for a line grows with the square of its length. JSON has no such limit. */
+    private static final int MAX_LINE_CHARS = 256 << 10;
 
-    private YamlReader(String file, YAMLParser parser) {
+    private final String file;
+    private final JsonParser parser;
+    private int depth;
+
+    private YamlReader(String file, JsonParser parser) {
         this.file = file;
         this.parser = parser;
     }
@@ -31,16 +44,67 @@ final class YamlReader {
      * @throws ConfigException if the text is not one YAML mapping
      */
     static Mapping read(String file, String text) {
-        try (YAMLParser parser = new YAMLFactory().createParser(text)) {
+        ConfigProblem notJson = null;
+        if (text.matches("(?s)\\s*[{/].*")) {
+            // The YAML parser refuses some JSON, such as that which is indented by tabs.
+            try {
+                return read(file, text, json());
+            } catch (JsonProcessingException e) {
+                notJson = syntax(e, "JSON");
+            }
+        }
+        try {
+            requireShortLines(file, text);
+            return read(file, text, yaml());
+        } catch (JsonProcessingException e) {
+            boolean meantJson = notJson != null && text.matches("(?s)\\s*(/|\\{\\s*\").*");
+            ConfigProblem notYaml = syntax(e, "YAML");
+            throw new ConfigException(
+                    file,
+                    List.of(
+                            meantJson
+                                    ? notJson
+                                    : SyntaxHints.of(text, notYaml.line()).orElse(notYaml)));
+        }
+    }
+
+    private static Mapping read(String file, String text, JsonFactory format) throws JsonProcessingException {
+        try (JsonParser parser = format.createParser(text)) {
             return new YamlReader(file, parser).document();
         } catch (JsonProcessingException e) {
-            throw new ConfigException(file, List.of(syntax(e)));
+            throw e;
         } catch (IOException e) {
             throw new UncheckedIOException("reading from memory", e);
         }
     }
 
-    private static ConfigProblem syntax(JsonProcessingException e) {
+    private static JsonFactory json() {
+        return JsonFactory.builder()
+                .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
+                .build();
+    }
+
+    private static JsonFactory yaml() {
+        LoaderOptions options = new LoaderOptions();
+        options.setCodePointLimit(SmallFile.MAX_BYTES);
+        return YAMLFactory.builder()
+                .loaderOptions(options)
+                .enable(YAMLParser.Feature.EMPTY_STRING_AS_NULL)
+                .build();
+    }
+
+    private static void requireShortLines(String file, String text) {
+        long line = 1
+                + text.lines()
+                        .takeWhile(each -> each.length() <= MAX_LINE_CHARS)
+                        .count();
+        if (line <= text.lines().count()) {
+            String problem = "the line is longer than the limit of " + MAX_LINE_CHARS + " characters";
+            throw new ConfigException(file, List.of(new ConfigProblem((int) line, problem)));
+        }
+    }
+
+    private static ConfigProblem syntax(JsonProcessingException e, String format) {
         if (e.getCause() instanceof MarkedYAMLException marked && marked.getProblemMark() != null) {
             String context = marked.getContextMark() == null
                     ? ""
@@ -50,7 +114,8 @@ final class YamlReader {
                     marked.getProblemMark().getLine() + 1, "not valid YAML: " + marked.getProblem() + context);
         }
         int line = e.getLocation() == null ? 0 : Math.max(0, e.getLocation().getLineNr());
-        return new ConfigProblem(line, "not valid YAML: " + e.getOriginalMessage());
+        String reason = e.getOriginalMessage().replaceFirst(" \\([^(]*\\[Source: .*", "");
+        return new ConfigProblem(line, "not valid " + format + ": " + reason);
     }
 
     private Mapping document() throws IOException {
@@ -69,21 +134,27 @@ final class YamlReader {
 
     private YamlValue value() throws IOException {
         int line = line();
-        if (parser.isCurrentAlias()) {
+        if (parser instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
             throw problem(line, "aliases are not supported: write the value out");
         }
         JsonToken token = parser.currentToken();
-        if (token == JsonToken.START_OBJECT) {
-            return mapping(line);
+        if (!token.isStructStart()) {
+            return new Scalar(token == JsonToken.VALUE_NULL ? "" : parser.getText(), line);
         }
-        if (token == JsonToken.START_ARRAY) {
-            List<YamlValue> items = new ArrayList<>();
-            while (parser.nextToken() != JsonToken.END_ARRAY) {
-                items.add(value());
-            }
-            return new Sequence(items, line);
+        if (++depth > MAX_DEPTH) {
+            throw problem(line, "lists and sections are nested deeper than the limit of " + MAX_DEPTH + " levels");
         }
-        return new Scalar(token == JsonToken.VALUE_NULL ? "" : parser.getText(), line);
+        YamlValue value = token == JsonToken.START_OBJECT ? mapping(line) : sequence(line);
+        depth--;
+        return value;
+    }
+
+    private Sequence sequence(int line) throws IOException {
+        List<YamlValue> items = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            items.add(value());
+        }
+        return new Sequence(items, line);
     }
 
     private Mapping mapping(int line) throws IOException {

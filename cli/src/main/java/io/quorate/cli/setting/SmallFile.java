@@ -1,0 +1,56 @@
+package io.quorate.cli.setting;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/**
+ * Reads a file that a user names and that is held in memory whole: settings, a key or certificates. Reading stops at the limit, so
+ * a pipe or a device without an end is refused as quickly as a large file. The message of a failure is the reason alone, without
+ * the file's name.
+ */
+public final class SmallFile {
+    /** The size of the largest file that is read. */
+    public static final int MAX_BYTES = 4 << 20;
+
+    private SmallFile() {}
+
+    /** Returns the content. */
+    public static byte[] bytes(Path file) throws IOException {
+        byte[] content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(MAX_BYTES + 1);
+        } catch (NoSuchFileException e) {
+            throw new IOException("there is no such file", e);
+        } catch (AccessDeniedException e) {
+            throw new IOException("permission denied", e);
+        }
+        if (content.length > MAX_BYTES) {
+            throw new IOException("it is larger than the limit of " + (MAX_BYTES >> 20) + "MiB; is it the right file?");
+        }
+        return content;
+    }
+
+    /** Returns the content as text without a byte order mark. It is UTF-8, or UTF-16 if such a mark says so. */
+    public static String text(Path file) throws IOException {
+        ByteBuffer content = ByteBuffer.wrap(bytes(file));
+        int mark = content.remaining() < 2 ? 0 : content.getChar(0);
+        Charset charset = mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        CharBuffer decoded = CharBuffer.allocate(content.remaining());
+        boolean malformed = charset.newDecoder().decode(content, decoded, true).isError();
+        String text = decoded.flip().toString();
+        int bad = text.indexOf('\0') >= 0 ? text.indexOf('\0') : malformed ? text.length() : -1;
+        if (bad >= 0) {
+            long line = 1 + text.chars().limit(bad).filter(c -> c == '\n').count();
+            throw new IOException("line " + line + " is not UTF-8 text; save the file as UTF-8");
+        }
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+}
