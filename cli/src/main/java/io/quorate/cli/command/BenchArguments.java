@@ -13,6 +13,7 @@ import io.quorate.cli.bench.quorate.QuorateSetup;
 import io.quorate.cli.bench.system.SystemUnderTest;
 import io.quorate.cli.node.DurationText;
 import io.quorate.cli.node.Preset;
+import io.quorate.cli.setting.Keywords;
 import io.quorate.cli.text.TerminalText;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.wal.log.ReadConsistency;
@@ -317,7 +318,7 @@ final class BenchArguments {
         @Override
         public SystemUnderTest convert(String text) {
             try {
-                return BenchSystems.named(text);
+                return BenchSystems.named(Keywords.normalize(text));
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException(e.getMessage());
             }

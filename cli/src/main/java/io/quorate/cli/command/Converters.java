@@ -4,6 +4,10 @@ import io.quorate.cli.node.ArchiveKey;
 import io.quorate.cli.node.DurationText;
 import io.quorate.cli.node.Preset;
 import io.quorate.cli.node.SizeText;
+import io.quorate.cli.setting.AddressText;
+import io.quorate.cli.setting.Keywords;
+import io.quorate.cli.setting.NumberText;
+import io.quorate.cli.setting.PathText;
 import io.quorate.cli.text.ProcessArguments;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.NodeId;
@@ -51,10 +55,13 @@ final class Converters {
         root.registerConverter(ShardId.class, text -> parsed(ShardId::new, text));
         root.registerConverter(NodeId.class, text -> parsed(NodeId::new, text));
         root.registerConverter(ShardFile.class, text -> parsed(ShardFile::parse, text));
-        root.registerConverter(Compression.class, text -> parsed(ShipTarget::compression, text));
+        root.registerConverter(Compression.class, text -> parsed(ShipTarget::compression, text.strip()));
         root.registerConverter(Preset.class, text -> parsed(Preset::parse, text));
-        root.registerConverter(Redundancy.class, text -> parsed(Redundancy::parse, text));
-        root.registerConverter(ChunkUse.class, text -> parsed(ChunkUse::parse, text));
+        root.registerConverter(Redundancy.class, text -> parsed(Redundancy::parse, Keywords.normalize(text)));
+        root.registerConverter(ChunkUse.class, text -> parsed(ChunkUse::parse, Keywords.normalize(text)));
+        ITypeConverter<Boolean> flag = text -> !text.isEmpty() && parsed(Keywords::flag, text);
+        root.registerConverter(Boolean.class, flag);
+        root.registerConverter(boolean.class, flag);
     }
 
     private static <T> T parsed(Function<String, T> parser, String text) {
@@ -65,8 +72,12 @@ final class Converters {
         }
     }
 
+    private static Duration duration(String text) {
+        return parsed(DurationText::parse, text.strip().matches("[\\d.]+") ? text.strip() + "s" : text);
+    }
+
     private static Duration time(String text) {
-        Duration time = parsed(DurationText::parse, text.matches("\\d{1,12}") ? text + "s" : text);
+        Duration time = duration(text);
         if (time.compareTo(LONGEST) > 0) {
             throw new TypeConversionException("'" + text + "' is more than 24h");
         }
@@ -74,14 +85,14 @@ final class Converters {
     }
 
     private static long number(String text, long least, long most) {
-        if (text.matches("-?\\d{1,18}")) {
-            long number = Long.parseLong(text);
-            if (number >= least && number <= most) {
-                return number;
-            }
-        }
-        throw new TypeConversionException(
-                "'" + text + "' is not a number of " + least + (most == Long.MAX_VALUE ? " or more" : " to " + most));
+        return NumberText.within(text, least, most)
+                .orElseThrow(() -> new TypeConversionException("'" + text + "' is not a number of " + least
+                        + (most == Long.MAX_VALUE ? " or more" : " to " + most)));
+    }
+
+    /** A number of bytes, or a size with a unit. */
+    private static long bytes(String text, long least, long most) {
+        return text.matches("[^a-zA-Z]*") ? number(text, least, most) : parsed(SizeText.within(least, most), text);
     }
 
     /** Reads {@code 500ms} and the like above zero, and a bare number as seconds. */
@@ -110,7 +121,7 @@ final class Converters {
 
         @Override
         public Duration convert(String text) {
-            Duration time = parsed(DurationText::parse, text.matches("\\d{1,12}") ? text + "s" : text);
+            Duration time = duration(text);
             if (time.compareTo(MOST) > 0) {
                 throw new TypeConversionException("'" + text + "' is more than " + DurationText.format(MOST));
             }
@@ -138,7 +149,7 @@ final class Converters {
     static final class Size implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
-            return (int) number(text, 1, 64 << 20);
+            return (int) bytes(text, 1, 64 << 20);
         }
     }
 
@@ -154,7 +165,7 @@ final class Converters {
     static final class Room implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            return number(text, 0, Long.MAX_VALUE);
+            return bytes(text, 0, Long.MAX_VALUE);
         }
     }
 
@@ -162,10 +173,15 @@ final class Converters {
     static final class Moment implements ITypeConverter<Instant> {
         @Override
         public Instant convert(String text) {
+            String iso = text.strip()
+                    .replaceFirst("^(\\d{4}-\\d\\d-\\d\\d) +", "$1T")
+                    .replaceFirst("(?i) *(UTC|GMT|Z)$", "Z")
+                    .replaceFirst("(:[\\d.]+) *([+-]\\d\\d):?(\\d\\d)$", "$1$2:$3");
             try {
-                return OffsetDateTime.parse(text).toInstant();
+                return OffsetDateTime.parse(iso).toInstant();
             } catch (DateTimeParseException e) {
-                throw new TypeConversionException("'" + text + "' is no time such as 2026-12-18T09:59:00Z");
+                throw new TypeConversionException("'" + text + "' is no time such as 2026-12-18T09:59:00Z"
+                        + (iso.matches("[\\d-]+T[\\d:.]+") ? ": it has no time zone; add Z or an offset" : ""));
             }
         }
     }
@@ -174,10 +190,7 @@ final class Converters {
     static final class HttpUrl implements ITypeConverter<URI> {
         @Override
         public URI convert(String text) {
-            if (!text.matches("https?://[^/ ]+/?")) {
-                throw new TypeConversionException("'" + text + "' is no address such as https://s3.example.org");
-            }
-            return URI.create(text);
+            return parsed(AddressText::httpUrl, text);
         }
     }
 
@@ -185,7 +198,7 @@ final class Converters {
     static final class ArchiveKeyFile implements ITypeConverter<Bytes> {
         @Override
         public Bytes convert(String text) {
-            return parsed(name -> ArchiveKey.read(Path.of(name)), text);
+            return parsed(name -> ArchiveKey.read(path(name)), text);
         }
     }
 
@@ -242,10 +255,9 @@ final class Converters {
     static final class ChunkSize implements ITypeConverter<Integer> {
         @Override
         public Integer convert(String text) {
+            int bytes = parsed(SizeText.within(1, 1 << 30), text).intValue();
             return parsed(
-                    size -> new StripeForm(new Redundancy(Redundancy.Level.RAID0, 2, 1, 0), (int) SizeText.parse(size))
-                            .chunkBytes(),
-                    text);
+                    size -> new StripeForm(new Redundancy(Redundancy.Level.RAID0, 2, 1, 0), bytes).chunkBytes(), text);
         }
     }
 
@@ -253,7 +265,7 @@ final class Converters {
     static final class Pace implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
-            return parsed(SizeText::parse, text);
+            return parsed(SizeText::parse, text.replaceFirst("/s$", ""));
         }
     }
 
@@ -288,7 +300,8 @@ final class Converters {
                 "(\\[[0-9a-fA-F:.]+(%[a-zA-Z0-9]+)?]|[a-zA-Z0-9_]([a-zA-Z0-9_.-]*[a-zA-Z0-9_.])?):\\d+");
 
         @Override
-        public String convert(String text) {
+        public String convert(String given) {
+            String text = parsed(url -> AddressText.hostAndPort(url, false), given);
             parsed(Peer::checkAddress, text);
             if (!HOST.matcher(text).matches()) {
                 throw new TypeConversionException("address '" + text + "' is not host:port, nor [IPv6 address]:port");
@@ -301,8 +314,21 @@ final class Converters {
     static final class Addresses implements ITypeConverter<ShipTarget> {
         @Override
         public ShipTarget convert(String text) {
-            List<String> addresses = Arrays.stream(text.split(",", -1)).toList();
-            addresses.forEach(address -> new Address().convert(address.replaceFirst("^https?://", "")));
+            List<String> addresses = Arrays.stream(text.split(",", -1))
+                    .map(address -> parsed(AddressText::httpPrefix, address)
+                            + new Address().convert(parsed(url -> AddressText.hostAndPort(url, true), address)))
+                    .toList();
+            return new ShipTarget(addresses, Optional.empty(), Compression.NONE);
+        }
+    }
+
+    /** The same where no HTTP port can be meant, so that a scheme is dropped. */
+    static final class NodeAddresses implements ITypeConverter<ShipTarget> {
+        @Override
+        public ShipTarget convert(String text) {
+            List<String> addresses = Arrays.stream(text.split(",", -1))
+                    .map(new Address()::convert)
+                    .toList();
             return new ShipTarget(addresses, Optional.empty(), Compression.NONE);
         }
     }
@@ -318,14 +344,14 @@ final class Converters {
         }
     }
 
-    /** The heap of a JVM, as {@code -Xmx} takes it. */
+    /** The heap of a JVM, as {@code -Xmx} takes it or as any other size. */
     static final class Heap implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
-            if (!text.matches("[1-9]\\d{0,8}[kKmMgG]")) {
-                throw new TypeConversionException("'" + text + "' is not a size such as 512m or 2g");
+            if (text.matches("[1-9]\\d{0,8}[kKmMgG]")) {
+                return text;
             }
-            return text;
+            return parsed(SizeText.within(1 << 20, 1L << 40), text) / 1024 + "k";
         }
     }
 
@@ -375,6 +401,6 @@ final class Converters {
         ProcessArguments.objectionToFileName(text).ifPresent(objection -> {
             throw new TypeConversionException(objection);
         });
-        return parsed(Path::of, text);
+        return parsed(PathText.ofProcess()::parse, text);
     }
 }

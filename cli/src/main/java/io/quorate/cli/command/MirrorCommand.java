@@ -51,7 +51,7 @@ final class MirrorCommand extends OnOneShard implements Runnable {
     @Parameters(
             index = "1",
             paramLabel = "ADDRESS",
-            converter = Converters.Addresses.class,
+            converter = Converters.NodeAddresses.class,
             description = "host:port of nodes of the other cluster, separated by commas.")
     private ShipTarget other;
 

@@ -1,12 +1,12 @@
 package io.quorate.cli.command;
 
 import io.quorate.cli.node.DurationText;
+import io.quorate.cli.setting.Keywords;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import java.time.Duration;
-import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -48,18 +48,19 @@ final class ReadOptions {
     static final class ConsistencyConverter implements ITypeConverter<ReadConsistency> {
         @Override
         public ReadConsistency convert(String text) {
+            String word = Keywords.normalize(text);
             try {
-                if (text.startsWith("bounded=")) {
-                    Duration bound = DurationText.parse(text.substring("bounded=".length()));
+                if (word.startsWith("bounded=")) {
+                    Duration bound = DurationText.parse(text.substring(text.indexOf('=') + 1));
                     return new ReadConsistency.BoundedStaleness(bound);
                 }
-                if (text.startsWith("session=")) {
-                    return new ReadConsistency.Session(new Lsn(Long.parseLong(text.substring("session=".length()))));
+                if (word.startsWith("session=")) {
+                    return new ReadConsistency.Session(new Lsn(Long.parseLong(word.substring("session=".length()))));
                 }
             } catch (IllegalArgumentException e) {
                 throw new TypeConversionException("'" + text + "': " + e.getMessage());
             }
-            return switch (text) {
+            return switch (word) {
                 case "linearizable" -> ReadConsistency.LINEARIZABLE;
                 case "eventual" -> ReadConsistency.EVENTUAL;
                 default ->
@@ -74,7 +75,7 @@ final class ReadOptions {
         @Override
         public ReadPreference convert(String text) {
             for (ReadPreference preference : ReadPreference.values()) {
-                if (preference.name().toLowerCase(Locale.ROOT).replace('_', '-').equals(text)) {
+                if (Keywords.normalize(preference.name()).equals(Keywords.normalize(text))) {
                     return preference;
                 }
             }

@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.setting.Keywords;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWritten;
 import io.quorate.wal.log.WriteConcern;
@@ -42,14 +43,15 @@ final class WriteOptions {
     static final class ConcernConverter implements ITypeConverter<WriteConcern> {
         @Override
         public WriteConcern convert(String text) {
-            if (text.startsWith("quorum=")) {
+            String word = Keywords.normalize(text);
+            if (word.startsWith("quorum=")) {
                 try {
-                    return WriteConcern.quorum(Integer.parseInt(text.substring("quorum=".length())));
+                    return WriteConcern.quorum(Integer.parseInt(word.substring("quorum=".length())));
                 } catch (IllegalArgumentException e) {
                     throw new TypeConversionException("'" + text + "': " + e.getMessage());
                 }
             }
-            return switch (text) {
+            return switch (word) {
                 case "one" -> WriteConcern.ONE;
                 case "majority" -> WriteConcern.MAJORITY;
                 case "all" -> WriteConcern.ALL;

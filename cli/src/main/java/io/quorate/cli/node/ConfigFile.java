@@ -1,6 +1,9 @@
 package io.quorate.cli.node;
 
 import io.quorate.archive.s3.S3Access;
+import io.quorate.cli.setting.AddressText;
+import io.quorate.cli.setting.NumberText;
+import io.quorate.cli.setting.PathText;
 import io.quorate.cli.tls.TlsException;
 import io.quorate.cli.tls.TlsMaterial;
 import io.quorate.cli.yaml.ConfigException;
@@ -20,9 +23,19 @@ import java.util.function.Function;
  */
 public final class ConfigFile {
     private final Path base;
+    private final PathText paths = PathText.ofProcess();
 
     private ConfigFile(Path base) {
         this.base = base;
+    }
+
+    private Path path(String text) {
+        return paths.resolve(base, text);
+    }
+
+    /** Lets a parser of {@code host:port} take a URL, too. */
+    private static Function<String, ListenAddress> orUrl(ConfigSection root, Function<String, ListenAddress> parser) {
+        return text -> parser.apply(AddressText.hostAndPort(text, root.names().contains("tls")));
     }
 
     /**
@@ -52,23 +65,25 @@ public final class ConfigFile {
         Optional<ListenAddress> listen = root.required(
                 "listen",
                 "host:port for other nodes and clients, for example 127.0.0.1:7001",
-                open ? text -> DaemonConfig.requireMutual(bindable(text)) : address);
+                orUrl(root, open ? text -> DaemonConfig.requireMutual(bindable(text)) : address));
         Optional<ListenAddress> advertise = advertise(root, listen);
         Optional<Path> data =
-                root.required("dataDirectory", "where this node keeps everything; there is no default", base::resolve);
+                root.required("dataDirectory", "where this node keeps everything; there is no default", this::path);
         Optional<ListenAddress> http = root.optional(
                 "http",
-                text -> listen.isPresent()
-                        ? DaemonConfig.requireOther(address.apply(text), listen.get())
-                        : address.apply(text));
+                orUrl(
+                        root,
+                        text -> listen.isPresent()
+                                ? DaemonConfig.requireOther(address.apply(text), listen.get())
+                                : address.apply(text)));
         Preset preset = root.optional("preset", Preset::parse).orElse(Preset.LAN);
         long memory = root.optional("memory", SizeText.within(DaemonConfig.LEAST_MEMORY, DaemonConfig.MOST_MEMORY))
                 .orElse(DaemonConfig.DEFAULT_MEMORY);
         long reserve = root.optional(
                         "diskReserve", SizeText.within(DaemonConfig.LEAST_RESERVE, DaemonConfig.MOST_RESERVE))
                 .orElse(DaemonConfig.DEFAULT_RESERVE);
-        Optional<Path> shippingKey = root.optional("shippingKey", text -> ShippingKey.check(base.resolve(text)));
-        Optional<Path> archiveKey = root.optional("archiveKey", text -> ArchiveKey.check(base.resolve(text)));
+        Optional<Path> shippingKey = root.optional("shippingKey", text -> ShippingKey.check(path(text)));
+        Optional<Path> archiveKey = root.optional("archiveKey", text -> ArchiveKey.check(path(text)));
         S3Access s3 = root.section("s3").map(this::s3).orElse(ArchivePlaces.AWS);
         Optional<Duration> promoteStandbysAfter = root.optional(
                 "promoteStandbysAfter", DurationText.within(DaemonConfig.LEAST_SILENCE, DaemonConfig.MOST_SILENCE));
@@ -113,8 +128,8 @@ public final class ConfigFile {
     }
 
     private static Optional<ListenAddress> advertise(ConfigSection root, Optional<ListenAddress> listen) {
-        Optional<ListenAddress> given =
-                root.optional("advertise", text -> DaemonConfig.requireReachable(ListenAddress.parse(text)));
+        Optional<ListenAddress> given = root.optional(
+                "advertise", orUrl(root, text -> DaemonConfig.requireReachable(ListenAddress.parse(text))));
         if (given.isEmpty() && listen.isPresent()) {
             try {
                 return Optional.of(DaemonConfig.requireReachable(listen.get()));
@@ -127,9 +142,9 @@ public final class ConfigFile {
 
     private Optional<TlsFiles> tls(ConfigSection section) {
         Optional<Path> certificate =
-                section.required("certificate", "PEM file with this node's certificate chain", base::resolve);
-        Optional<Path> key = section.required("key", "PEM file with the certificate's private key", base::resolve);
-        Optional<Path> ca = section.required("ca", "PEM file with the certificates to trust", base::resolve);
+                section.required("certificate", "PEM file with this node's certificate chain", this::path);
+        Optional<Path> key = section.required("key", "PEM file with the certificate's private key", this::path);
+        Optional<Path> ca = section.required("ca", "PEM file with the certificates to trust", this::path);
         boolean mutual = section.flag("mutual", true);
         section.refuseTheRest();
         if (certificate.isEmpty() || key.isEmpty() || ca.isEmpty()) {
@@ -145,17 +160,10 @@ public final class ConfigFile {
     }
 
     private S3Access s3(ConfigSection section) {
-        Optional<URI> endpoint = section.optional("endpoint", ConfigFile::httpAddress);
+        Optional<URI> endpoint = section.optional("endpoint", AddressText::httpUrl);
         String region = section.optional("region", text -> text).orElse(ArchivePlaces.AWS.region());
         section.refuseTheRest();
         return new S3Access(endpoint, region, Optional.empty());
-    }
-
-    private static URI httpAddress(String text) {
-        if (!text.matches("https?://[^/ ]+/?")) {
-            throw new IllegalArgumentException("'" + text + "' is no address such as https://s3.example.org");
-        }
-        return URI.create(text);
     }
 
     private Optional<Limits> limits(ConfigSection section, Preset preset) {
@@ -175,13 +183,9 @@ public final class ConfigFile {
     }
 
     private static int queueEntries(String text) {
-        if (!text.matches("\\d{1,7}")
-                || Integer.parseInt(text) < Limits.LEAST_QUEUE_ENTRIES
-                || Integer.parseInt(text) > Limits.MOST_QUEUE_ENTRIES) {
-            throw new IllegalArgumentException("'" + text + "' is not a number within " + Limits.LEAST_QUEUE_ENTRIES
-                    + " and " + Limits.MOST_QUEUE_ENTRIES);
-        }
-        return Integer.parseInt(text);
+        return (int) NumberText.within(text, Limits.LEAST_QUEUE_ENTRIES, Limits.MOST_QUEUE_ENTRIES)
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not a number within "
+                        + Limits.LEAST_QUEUE_ENTRIES + " and " + Limits.MOST_QUEUE_ENTRIES));
     }
 
     private Checkpoints checkpoints(ConfigSection section) {

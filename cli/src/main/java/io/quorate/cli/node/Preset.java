@@ -1,5 +1,6 @@
 package io.quorate.cli.node;
 
+import io.quorate.cli.setting.Keywords;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
@@ -84,7 +85,7 @@ public enum Preset {
     /** @throws IllegalArgumentException naming the presets there are */
     public static Preset parse(String text) {
         return Arrays.stream(values())
-                .filter(preset -> preset.text.equals(text))
+                .filter(preset -> preset.text.equals(Keywords.normalize(text)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("there is no preset '" + text + "', only "
                         + Arrays.stream(values()).map(Preset::toString).collect(Collectors.joining(", "))));

@@ -1,5 +1,7 @@
 package io.quorate.cli.topology;
 
+import io.quorate.cli.setting.Keywords;
+import io.quorate.cli.setting.NumberText;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.cli.yaml.YamlFile;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -75,21 +78,18 @@ public record TopologyFile(Optional<Long> version, Topology topology) {
     }
 
     private static long number(String text) {
-        if (!text.matches("\\d{1,18}")) {
-            throw new IllegalArgumentException("'" + text + "' is no number from 0");
-        }
-        return Long.parseLong(text);
+        return NumberText.within(text, 0, Long.MAX_VALUE)
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is no number from 0"));
     }
 
     private static long count(String text) {
-        if (!text.matches("[1-9]\\d{0,2}")) {
-            throw new IllegalArgumentException("'" + text + "' is neither a list of nodes nor a number from 1 to 999");
-        }
-        return Long.parseLong(text);
+        return NumberText.within(text, 1, 999)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'" + text + "' is neither a list of nodes nor a number from 1 to 999"));
     }
 
     private static <T> Function<String, Optional<T>> orNone(Function<String, T> parser) {
-        return text -> text.equals(NONE) ? Optional.empty() : Optional.of(parser.apply(text));
+        return text -> text.equalsIgnoreCase(NONE) ? Optional.empty() : Optional.of(parser.apply(text));
     }
 
     private static <T> void forEach(
@@ -103,22 +103,27 @@ public record TopologyFile(Optional<Long> version, Topology topology) {
 
     private static Optional<Shard> shard(ConfigSection section, int line) {
         // named as shards are
-        Optional<String> application = section.optional("application", text -> new ShardId(text).value());
+        Optional<String> application =
+                section.optional("application", text -> new ShardId(text.toLowerCase(Locale.ROOT)).value());
         Map<NodeId, Role> members = new TreeMap<>();
         Optional<Long> anywhere =
                 section.isValue("voters") ? section.optional("voters", TopologyFile::count) : Optional.empty();
-        if (anywhere.isEmpty()) {
+        if (!section.isValue("voters")) {
             members(section, "voters", Role.VOTER, members);
         }
         members(section, "witnesses", Role.WITNESS, members);
         int voters = anywhere.map(Long::intValue).orElse(members.size());
         members(section, "observers", Role.OBSERVER, members);
         boolean standby = section.flag("standby", false);
-        Optional<Redundancy> redundancy = section.optional("redundancy", Redundancy::parse);
+        Optional<Redundancy> redundancy =
+                section.optional("redundancy", text -> Redundancy.parse(Keywords.normalize(text)));
         section.refuseTheRest();
         if (anywhere.isPresent() && !members.isEmpty()) {
             section.problem(section.lineOf("voters"), "where observers or witnesses are named, name the voters, too");
             return Optional.empty();
+        }
+        if (section.isValue("voters") && anywhere.isEmpty()) {
+            return Optional.empty(); // the count has been refused already
         }
         if (voters < 1) {
             section.problem(line, "a shard needs 'voters': their names, or how many");

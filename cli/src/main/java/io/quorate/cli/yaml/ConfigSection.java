@@ -1,5 +1,6 @@
 package io.quorate.cli.yaml;
 
+import io.quorate.cli.setting.Keywords;
 import io.quorate.cli.yaml.YamlValue.Entry;
 import io.quorate.cli.yaml.YamlValue.Mapping;
 import io.quorate.cli.yaml.YamlValue.Scalar;
@@ -49,7 +50,7 @@ public final class ConfigSection {
             return Optional.empty();
         }
         if (scalar.text().isBlank()) {
-            problem(atLine, "'" + path + key + "' has no value");
+            problem(atLine, "'" + path + key + "' has no value (in YAML, ~ and null mean none unless quoted)");
             return Optional.empty();
         }
         return checked(key, atLine, () -> parser.apply(scalar.text().strip()));
@@ -98,7 +99,7 @@ public final class ConfigSection {
     private List<YamlValue> items(String key) {
         known.add(key);
         Entry entry = entries.get(key);
-        if (entry == null) {
+        if (entry == null || isEmpty(entry)) {
             return List.of();
         }
         if (entry.value() instanceof Sequence sequence) {
@@ -106,6 +107,11 @@ public final class ConfigSection {
         }
         problem(entry.line(), "'" + path + key + "' is a list: write [a, b], or each item behind a dash");
         return List.of();
+    }
+
+    /** Whether nothing follows the key, as when all lines below it are commented out. */
+    private static boolean isEmpty(Entry entry) {
+        return entry.value() instanceof Scalar scalar && scalar.text().isEmpty();
     }
 
     /** Names of all settings, where a file chooses them. */
@@ -123,14 +129,9 @@ public final class ConfigSection {
         return problems.isEmpty();
     }
 
-    /** A setting that is {@code true} or {@code false}. */
+    /** A setting that is true or false, as {@link Keywords#flag} reads it. */
     public boolean flag(String key, boolean absent) {
-        return optional(key, text -> switch (text) {
-                    case "true" -> true;
-                    case "false" -> false;
-                    default -> throw new IllegalArgumentException("'" + text + "' is neither true nor false");
-                })
-                .orElse(absent);
+        return optional(key, Keywords::flag).orElse(absent);
     }
 
     /** A setting that must be there; empty only together with a problem. */
@@ -152,6 +153,9 @@ public final class ConfigSection {
         }
         if (entry.value() instanceof Mapping mapping) {
             return Optional.of(new ConfigSection(path + key + ".", mapping, problems));
+        }
+        if (isEmpty(entry)) {
+            return Optional.of(new ConfigSection(path + key + ".", new Mapping(Map.of(), entry.line()), problems));
         }
         problem(entry.line(), "'" + path + key + "' is a section: write its settings below it, indented");
         return Optional.empty();

@@ -19,11 +19,11 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /** Every option that takes a value refuses what cannot be one, by name, before anything is tried. */
 class OptionValuesTest {
     private static final List<String> COUNTS = List.of("0", "-1", "1.5", "many", "99999999999", "");
-    private static final List<String> TIMES = List.of("-1s", "soon", "1d", "25h", "");
-    private static final List<String> TIMES_ABOVE_ZERO = List.of("0s", "0", "-1s", "soon", "1d", "25h", "");
+    private static final List<String> TIMES = List.of("-1s", "soon", "2d", "25h", "");
+    private static final List<String> TIMES_ABOVE_ZERO = List.of("0s", "0", "-1s", "soon", "2d", "25h", "");
     private static final List<String> NAMES = List.of("Upper", "a_b", "-a", "");
     private static final List<String> ADDRESSES =
-            List.of("here", "here:", "here:0", "here:70000", "http://here:7001", "a b:7001", "::1:7001", ":7001", "");
+            List.of("here", "here:", "here:0", "here:70000", "https://here:7001", "a b:7001", "::1:7001", ":7001", "");
     private static final List<String> FILES_TO_READ = List.of("/no/such/file", "/");
     private static final List<String> FILES_TO_WRITE = List.of("/no/such/directory/file", "/", "");
 
@@ -97,7 +97,7 @@ class OptionValuesTest {
             Map.entry("--since", List.of("yesterday", "2026-12-18", "")),
             Map.entry("--until", List.of("yesterday", "2026-12-18", "")),
             Map.entry("--shards", COUNTS),
-            Map.entry("--preset", List.of("wan", "LAN", "")),
+            Map.entry("--preset", List.of("wan", "")),
             Map.entry("--pack", COUNTS),
             Map.entry("--baseline-pack", COUNTS),
             Map.entry("--baseline-clients", COUNTS),
@@ -126,7 +126,7 @@ class OptionValuesTest {
             "ZONE",
             NAMES,
             "USE",
-            List.of("hot", "SPARE", ""),
+            List.of("hot", ""),
             "LSN",
             List.of("0", "x"),
             "KEY",

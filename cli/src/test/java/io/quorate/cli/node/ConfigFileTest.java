@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.cli.setting.PathText;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigProblem;
@@ -101,6 +102,47 @@ class ConfigFileTest {
     }
 
     @Test
+    void otherSpellingsGiveTheSameSettings() throws Exception {
+        TestCertificates.make(directory, "n1", "EC");
+        String plain = GOOD + """
+                http: 127.0.0.1:7101
+                preset: many-shards
+                memory: 64000000B
+                drain: 90s
+                limits: {queueEntries: 20000}
+                tls: {certificate: n1.crt, key: n1.key, ca: n1.crt, mutual: false, allowAnybody: true}
+                """;
+        assertThat(parse("""
+                node: n1
+                listen: http://127.0.0.1:7001
+                advertise: tcp://127.0.0.1:7001
+                http: HTTPS://127.0.0.1:7101/
+                dataDirectory: ${QUORATE_NOT_SET:-data}
+                preset: Many_Shards
+                memory: 64 mb
+                drain: 1 min 30 s
+                limits: {queueEntries: 20_000}
+                checkpoint:
+                  # interval: 5m
+                tls: {certificate: n1.crt, key: n1.key, ca: n1.crt, mutual: No, allowAnybody: yes}
+                """)).isEqualTo(parse(plain));
+    }
+
+    @Test
+    void anEmptyTlsSectionDoesNotTurnTlsOff() {
+        assertThatThrownBy(() -> parse(GOOD + "tls:\n")).hasMessageContaining("'tls.certificate' is missing");
+    }
+
+    @Test
+    void aTildeIsTheHomeDirectoryUnlessTheNodeHasDataUnderThatVeryName() throws Exception {
+        String text = GOOD.replace(": data", ": ~/quorate");
+        assertThat(parse(text).dataDirectory())
+                .isEqualTo(PathText.ofProcess().parse("${HOME}/quorate").normalize());
+        Path literal = Files.createDirectories(directory.resolve("~/quorate"));
+        assertThat(parse(text).dataDirectory()).isEqualTo(literal);
+    }
+
+    @Test
     void theExampleInTheSourceTreeIsValidAlsoWithItsCommentedDefaults() throws Exception {
         Path example = Path.of("..", "config", "node.yaml");
         DaemonConfig config = ConfigFile.read(example);
@@ -148,7 +190,14 @@ class ConfigFileTest {
                 "http: 0.0.0.0:7101  | can be reached from other machines, and without TLS",
                 "advertise: 0.0.0.0:7001 | no address that other nodes could connect to",
                 "preset: wan         | there is no preset 'wan', only lan, many-shards",
-                "memory: 64 MB       | is not a size such as",
+                "memory: 64M         | write MiB for powers of 1024, or MB for powers of 1000",
+                "memory: 32MB        | 32MB (32000000 bytes) is not within 32MiB",
+                "http: https://127.0.0.1:7101 | https:// does not turn TLS on",
+                "http: http://127.0.0.1:7101/metrics | has a path",
+                "http: http://0.0.0.0:7101 | can be reached from other machines",
+                "archiveKey: ${QUORATE_NOT_SET}/k | the environment variable QUORATE_NOT_SET is not set",
+                "archiveKey: /dev/zero | larger than the limit of 4MiB",
+                "shippingKey: /dev/zero | larger than the limit of 4MiB",
                 "memory: 1MiB        | is not within 32MiB and 1024GiB",
                 "diskReserve: 1KiB   | is not within 1MiB and 1048576GiB",
                 "drain: 10           | is not a duration such as 500ms",
