@@ -7,6 +7,7 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -15,10 +16,13 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -72,6 +76,9 @@ final class ClusterOptions {
             description = "Its key. Default: QUORATE_TLS_KEY")
     private Path key;
 
+    /** The cluster that each list of addresses led to, so that all connections of one command go to the same. */
+    private final Map<List<String>, Supplier<Optional<ClusterId>>> bindings = new ConcurrentHashMap<>();
+
     /** Nodes to ask first. */
     List<String> servers() {
         return servers;
@@ -120,12 +127,18 @@ final class ClusterOptions {
     <T> T admin(Consumer<String> progress, Duration patience, Function<ClusterAdmin, T> call) {
         boolean brief = timeout == null && REACH.compareTo(patience) < 0;
         try (ClusterAdmin admin = new ClusterAdmin(servers, tls(), patience, brief ? REACH : patience, progress)) {
+            boundCluster(servers).ifPresent(admin::bindTo);
+            bindings.put(List.copyOf(servers), admin::cluster);
             try {
                 return call.apply(admin);
             } catch (AdminException e) {
                 throw Failures.ofAdmin(e, admin.mayHaveChanged());
             }
         }
+    }
+
+    private Optional<ClusterId> boundCluster(Collection<String> nodes) {
+        return bindings.getOrDefault(List.copyOf(nodes), Optional::empty).get();
     }
 
     /** The shard, which must exist. */
@@ -147,16 +160,19 @@ final class ClusterOptions {
     QuorateClient client(ShardDescriptor shard, Duration patience) {
         Set<String> seeds = new LinkedHashSet<>(servers);
         shard.peers().stream().map(Peer::address).forEach(seeds::add);
-        return client(seeds, patience);
+        return client(seeds, Optional.of(shard.cluster()), patience);
     }
 
     /** One for another cluster, which trusts the same certificates. */
     QuorateClient clientOf(Collection<String> nodes) {
-        return client(nodes, timeout());
+        QuorateClient client = client(nodes, boundCluster(nodes), timeout());
+        bindings.put(List.copyOf(nodes), client::cluster);
+        return client;
     }
 
-    private QuorateClient client(Collection<String> seeds, Duration patience) {
+    private QuorateClient client(Collection<String> seeds, Optional<ClusterId> cluster, Duration patience) {
         ClientConfig config = ClientConfig.of(seeds.toArray(String[]::new)).withTimeout(patience);
+        config = cluster.map(config::withCluster).orElse(config);
         Optional<TlsFiles> tls = tls();
         if (tls.isPresent()) {
             TlsFiles files = tls.get();

@@ -66,7 +66,7 @@ record ClusterSummary(
 
     static ClusterSummary of(ClusterLook look) {
         Optional<String> cluster = look.nodes().stream()
-                .filter(node -> node.path("cluster").isTextual())
+                .filter(node -> !node.has("error") && node.path("cluster").isTextual())
                 .map(node -> node.path("cluster").asText())
                 .findFirst();
         if (cluster.isPresent()) {
@@ -168,6 +168,10 @@ record ClusterSummary(
         /** One that does not answer, and that nothing names while the list of nodes can be read, was only asked by mistake. */
         private void sortSilent(JsonNode node) {
             String address = node.path("address").asText();
+            if (node.path("cluster").isTextual()) {
+                astray.add(names.getOrDefault(address, "the node") + " at " + address + " is part of another cluster, "
+                        + node.path("cluster").asText());
+            }
             if (names.containsKey(address) || look.registered().isEmpty()) {
                 known.add(names.getOrDefault(address, address));
             }

@@ -13,7 +13,7 @@ import org.apache.ratis.grpc.GrpcTlsConfig;
  * Settings of a client. Begin with {@link #of}.
  *
  * @param seeds {@code host:port} of some nodes of the cluster, at least one; the others are learned
- * @param cluster cluster that is meant: nodes of another are refused; empty takes any
+ * @param cluster cluster that is meant: nodes of another are refused; empty takes the one that the seeds belong to
  * @param tls certificates; empty for plain text
  * @param maxOutstanding requests that may be unanswered, of all shards together
  * @param maxOutstandingBytes their bytes; bounds the client's memory

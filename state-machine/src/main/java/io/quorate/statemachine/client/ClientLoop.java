@@ -2,7 +2,10 @@ package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
+import io.quorate.statemachine.client.core.SeedPoll;
 import io.quorate.statemachine.client.core.ShardEvent;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Peer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,6 +31,7 @@ final class ClientLoop {
     private static final long TICK_MILLIS = 200;
 
     private final ClientConfig config;
+    private final ClientBinding binding;
     private final Admission admission;
     private final ClientCounters counters = new ClientCounters();
     private final EventLoop loop;
@@ -50,6 +54,7 @@ final class ClientLoop {
     /** @param loop shared with other clients, or this one's own */
     ClientLoop(ClientConfig config, EventLoop loop) {
         this.config = config;
+        this.binding = new ClientBinding(config);
         this.admission = new Admission(config.maxOutstanding(), config.maxOutstandingBytes());
         this.loop = loop;
         this.channels = new Channels(config, loop);
@@ -62,6 +67,10 @@ final class ClientLoop {
 
     ClientConfig config() {
         return config;
+    }
+
+    ClientBinding binding() {
+        return binding;
     }
 
     Admission admission() {
@@ -226,6 +235,31 @@ final class ClientLoop {
         counters.connectionsLost.increment();
         for (ShardHandle shard : List.copyOf(shards)) {
             shard.lost(connection.address(), cause, groups);
+        }
+        if (binding.isOpen()) {
+            binding.unreachable(connection.address());
+            bindIfDecided();
+        }
+    }
+
+    /** A seed said where a shard is, before the client chose its cluster. */
+    void seedAnswered(String address, ClusterId cluster, List<Peer> members) {
+        if (binding.answered(address, cluster, members, now)) {
+            schedule(() -> turn(this::bindIfDecided), SeedPoll.GRACE_NANOS);
+        }
+        bindIfDecided();
+    }
+
+    private void bindIfDecided() {
+        if (!closing && binding.decide(now)) {
+            List.copyOf(connections.values()).forEach(NodeConnection::bound);
+        }
+    }
+
+    /** Tells all shards that the node at an address is not used because of its cluster. */
+    void refused(String address, String why) {
+        if (!closing) {
+            List.copyOf(shards).forEach(shard -> shard.wrongCluster(address, why));
         }
     }
 

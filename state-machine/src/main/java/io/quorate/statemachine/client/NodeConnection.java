@@ -48,6 +48,9 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
     private int gatheredRequests;
     private long gatheredBytes;
     private Optional<ServerResponse.Welcome> welcome = Optional.empty();
+    /** Answers that arrived before the client chose its cluster; one for each shard at most. */
+    private final List<ServerResponse.Location> held = new ArrayList<>();
+
     private boolean finished;
     private boolean closed;
 
@@ -57,7 +60,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
         this.channel = channel;
         this.liveness = new Liveness(loop.config().connectTimeout().toNanos(), now);
         this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
-        gathered.add(new ClientRequest.Hello(1, loop.config().cluster()));
+        gathered.add(new ClientRequest.Hello(1, loop.binding().cluster()));
     }
 
     void start() {
@@ -217,6 +220,9 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
             try {
                 for (ServerResponse response : ResponseCodec.decode(message.joined())) {
                     handle(response);
+                    if (closed) {
+                        return;
+                    }
                 }
                 call.request(1);
                 unblock();
@@ -230,13 +236,45 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
         if (response instanceof ServerResponse.Welcome newWelcome) {
             welcome = Optional.of(newWelcome);
             liveness.up(loop.now());
-            loop.connected(this);
+            if (isAccepted()) {
+                loop.connected(this);
+            }
+        } else if (response instanceof ServerResponse.Location location
+                && loop.binding().isOpen()) {
+            held.add(location);
+            ServerResponse.Welcome greeting =
+                    welcome.orElseThrow(() -> new CorruptFormatException("an answer came before the welcome"));
+            loop.seedAnswered(address, greeting.cluster(), location.peers());
         } else if (response instanceof ServerResponse.Pong pong) {
             inFlight.answer(pong.id(), 1, (answered, at) -> {});
             liveness.pong(loop.now());
             loop.measured();
         } else {
             Answers.deliver(response, address, inFlight);
+        }
+    }
+
+    /** Drops the connection if the node belongs to another cluster than the client; returns whether it stays. */
+    private boolean isAccepted() {
+        Optional<String> objection = welcome.flatMap(its -> loop.binding().objection(address, its.cluster()))
+                .or(loop.binding()::mix);
+        objection.ifPresent(why -> {
+            lose(why);
+            loop.refused(address, why);
+        });
+        return objection.isEmpty();
+    }
+
+    /** The client has chosen its cluster: delivers the answers that were held, or drops the connection. */
+    void bound() {
+        List<ServerResponse.Location> answers = List.copyOf(held);
+        held.clear();
+        try {
+            if (!closed && isAccepted()) {
+                answers.forEach(this::handle);
+            }
+        } catch (CorruptFormatException violation) {
+            lose("node " + address + " broke the protocol: " + violation.getMessage());
         }
     }
 

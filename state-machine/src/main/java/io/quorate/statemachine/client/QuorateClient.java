@@ -1,12 +1,18 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
  * A client of a cluster. Thread-safe; one is enough for a process, and more do not make it faster before one thread is busy.
+ *
+ * <p>A client talks to one cluster for as long as it lives: that of {@link ClientConfig#withCluster}, or else the one that its seeds
+ * name when it is first used. A node of another cluster is treated as one that is down. If the seeds belong to different clusters, every
+ * request is rejected with {@code WRONG_IDENTITY}.
  *
  * <p>{@link #close} completes what is outstanding: as rejected what certainly was not logged, as indeterminate everything else.
  */
@@ -73,6 +79,11 @@ public final class QuorateClient implements AutoCloseable {
      */
     public void requireMayWait() {
         loop.mayWait();
+    }
+
+    /** The cluster that this client talks to; empty until its seeds have named one. Asks no node, and works after {@link #close}. */
+    public Optional<ClusterId> cluster() {
+        return loop.binding().cluster();
     }
 
     /** Whether {@link #close} was called. */

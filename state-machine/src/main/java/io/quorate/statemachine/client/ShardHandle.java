@@ -189,7 +189,7 @@ final class ShardHandle implements ShardClient {
             } else if (action instanceof ShardAction.FinishReads finish) {
                 loop.finishQueries(finish.queries());
             } else if (action instanceof ShardAction.Locate locate) {
-                loop.connect(locate.address()).locate(this);
+                locate(locate.address());
             } else if (action instanceof ShardAction.Connect connect) {
                 loop.connect(connect.address());
             } else {
@@ -197,6 +197,20 @@ final class ShardHandle implements ShardClient {
             }
         }
         return sent;
+    }
+
+    private void locate(String address) {
+        Optional<String> mix = loop.binding().mix();
+        if (mix.isPresent()) {
+            loop.later(() -> wrongCluster(address, mix.get()));
+        } else {
+            loop.connect(address).locate(this);
+        }
+    }
+
+    /** The node at an address is not used because of its cluster. */
+    void wrongCluster(String address, String why) {
+        step(new ShardEvent.LocateRefused(address, new Rejected(RejectReason.WRONG_IDENTITY, why)));
     }
 
     private void send(ShardAction.Send send) {

@@ -27,6 +27,9 @@ import java.util.function.Consumer;
 /**
  * What an operator does with a cluster, over the network: every method may be repeated after any failure and then goes on where it
  * was. Blocking; failures are {@link AdminException}s by name. API: stable.
+ *
+ * <p>An instance talks to one cluster: the one given to {@link #bindTo}, or else the one that its seeds name when it is first used.
+ * Seeds of different clusters are refused with {@code WRONG_CLUSTER}, and a node of another cluster is treated as one that is down.
  */
 public final class ClusterAdmin implements AutoCloseable {
     private final ClusterCalls calls;
@@ -66,6 +69,22 @@ public final class ClusterAdmin implements AutoCloseable {
         this.members = new MemberChanges(calls, patience, progress);
         this.patience = patience;
         this.progress = progress;
+    }
+
+    /**
+     * Talks only to this cluster from now on, whatever else the seeds belong to. Asks no node.
+     *
+     * @return this instance
+     * @throws AdminException {@code WRONG_CLUSTER} if it is bound to another cluster already
+     */
+    public ClusterAdmin bindTo(ClusterId cluster) {
+        calls.binding().bind(cluster);
+        return this;
+    }
+
+    /** The cluster that this instance talks to; empty until a node has named one. Asks no node, and works after {@link #close}. */
+    public Optional<ClusterId> cluster() {
+        return calls.binding().cluster();
     }
 
     /**
@@ -371,7 +390,7 @@ public final class ClusterAdmin implements AutoCloseable {
                 .put("query", Base64.getEncoder().encodeToString(query.toArray()))
                 .put("atLeastLsn", atLeast.value())
                 .put("timeoutMillis", timeout.toMillis());
-        JsonNode answer = calls.call(address, "query", arguments, timeout.plus(ClusterCalls.STEP));
+        JsonNode answer = calls.callChecked(address, "query", arguments, timeout.plus(ClusterCalls.STEP));
         return Bytes.wrap(Base64.getDecoder().decode(answer.path("answer").asText()));
     }
 

@@ -61,6 +61,7 @@ final class ClusterCalls implements AutoCloseable {
             Set.of(AdminClient.NO_ANSWER, "INDETERMINATE", "METADATA_UNAVAILABLE", "BEHIND", "FAILED", "INTERNAL");
 
     private final AdminClient client;
+    private final AdminBinding binding = new AdminBinding();
     private final List<String> seeds;
     private final Duration patience;
     /** Until when somebody must have answered. */
@@ -92,13 +93,26 @@ final class ClusterCalls implements AutoCloseable {
     JsonNode call(String address, String operation, ObjectNode arguments, Duration timeout) {
         boolean change = !READS.contains(operation) && !arguments.path("dryRun").asBoolean(false);
         try {
-            JsonNode answer = client.call(address, operation, arguments, timeout);
+            JsonNode answer = client.call(address, operation, binding.addressed(arguments), timeout);
             changed = changed || change;
-            return answer;
+            return NodeOperations.FOR_ANY_CLUSTER.contains(operation) ? binding.checked(address, answer) : answer;
         } catch (AdminException e) {
             changed = changed || change && UNDECIDED.contains(e.error());
             throw e;
         }
+    }
+
+    /** Calls a node that no walk has just found. It is greeted first, because older nodes do not check a call's cluster. */
+    JsonNode callChecked(String address, String operation, ObjectNode arguments, Duration timeout) {
+        if (binding.cluster().isEmpty()) {
+            cluster();
+        }
+        call(address, "hello", none(), timeout);
+        return call(address, operation, arguments, timeout);
+    }
+
+    AdminBinding binding() {
+        return binding;
     }
 
     /** Whether something was changed so far, or may have been. */
@@ -107,12 +121,19 @@ final class ClusterCalls implements AutoCloseable {
     }
 
     private NodeWalk walk() {
-        return new NodeWalk(address -> askStatus(address, none()));
+        return walk(none());
     }
 
     /** For one shard: with hundreds of them, what a node says of all is long. */
     private NodeWalk walk(ShardId shard) {
-        return new NodeWalk(address -> askStatus(address, none().put("shard", shard.value())));
+        return walk(none().put("shard", shard.value()));
+    }
+
+    /** To the walk, a node of another cluster is one that does not answer. */
+    private NodeWalk walk(ObjectNode wanted) {
+        Map<String, CompletableFuture<JsonNode>> asked = binding.poll(seeds, seed -> askStatus(seed, wanted));
+        return new NodeWalk(address -> (asked.containsKey(address) ? asked.get(address) : askStatus(address, wanted))
+                .thenApply(status -> binding.checked(address, status)));
     }
 
     private CompletableFuture<JsonNode> askStatus(String address, ObjectNode wanted) {
@@ -137,7 +158,15 @@ final class ClusterCalls implements AutoCloseable {
         Optional<JsonNode> nodes = listed(walk, "nodes");
         nodes.ifPresent(list -> walk.find(addresses(list), nobody));
         Optional<JsonNode> shards = nodes.isPresent() ? listed(walk, "shards") : Optional.empty();
-        return new ClusterLook(walk.everybody(), nodes, shards);
+        List<JsonNode> all = walk.everybody();
+        for (JsonNode node : all) {
+            String address = node.path("address").asText();
+            AdminException failure = walk.silent().get(address);
+            if (node.has("error") && failure.error().equals(AdminBinding.WRONG_CLUSTER)) {
+                binding.foreignAt(address).ifPresent(its -> ((ObjectNode) node).put("cluster", its.toString()));
+            }
+        }
+        return new ClusterLook(all, nodes, shards);
     }
 
     /** Addresses of all nodes of the cluster's metadata; empty if that cannot be read. */
@@ -233,6 +262,9 @@ final class ClusterCalls implements AutoCloseable {
         List<AdminException> silent = List.copyOf(walk.silent().values());
         String why = silent.stream().map(AdminException::getMessage).collect(Collectors.joining("; "));
         if (walk.statuses().isEmpty()) {
+            if (silent.stream().allMatch(e -> e.error().equals(AdminBinding.WRONG_CLUSTER))) {
+                throw new AdminException(AdminBinding.WRONG_CLUSTER, why);
+            }
             boolean hopeless = silent.stream().allMatch(e -> e.error().equals(AdminClient.WRONG_SETTINGS));
             if (!hopeless) { // tried again: let a person who waits know why
                 silent.forEach(failure -> tell(failure.getMessage()));

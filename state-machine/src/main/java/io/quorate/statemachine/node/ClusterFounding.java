@@ -58,6 +58,7 @@ final class ClusterFounding {
         List<Peer> founders = peers.subList(0, Math.min(voters, peers.size()));
         ClusterId cluster = idOf(founders);
         checkClusters(nodes, cluster, founders);
+        calls.binding().bind(cluster);
         for (String seed : seeds) {
             calls.call(seed, "cluster.join", ClusterCalls.none().put("cluster", cluster.toString()), ClusterCalls.STEP);
         }

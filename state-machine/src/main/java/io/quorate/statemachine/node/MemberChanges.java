@@ -364,7 +364,7 @@ final class MemberChanges {
 
     private void forget(ShardDescriptor shard, NodeId node, String address) {
         try {
-            calls.call(address, "shard.close", DescriptorJson.write(shard), STEP);
+            calls.callChecked(address, "shard.close", DescriptorJson.write(shard), STEP);
         } catch (AdminException e) {
             progress.accept(
                     "the data of shard " + shard.shard() + " on " + node + " was not deleted: " + e.getMessage());

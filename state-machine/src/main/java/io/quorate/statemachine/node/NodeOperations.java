@@ -60,6 +60,9 @@ final class NodeOperations implements AdminHandler {
     /** Name of the error where another life of a node's disk is meant than the one that is at its address. */
     static final String EARLIER_LIFE = "EARLIER_LIFE";
 
+    /** Operations that a node answers for callers of any cluster: the answer names its own, and the caller compares. */
+    static final Set<String> FOR_ANY_CLUSTER = Set.of("hello", "status");
+
     private final LocalNode node;
     private final ApplicationCatalog applications;
     private final Map<String, Function<JsonNode, JsonNode>> reads = new TreeMap<>();
@@ -139,6 +142,9 @@ final class NodeOperations implements AdminHandler {
         }
         try {
             JsonNode arguments = JSON.readTree(json.utf8());
+            if (!FOR_ANY_CLUSTER.contains(operation)) {
+                AdminBinding.clusterIn(arguments).ifPresent(this::checkCluster);
+            }
             if (change != null) {
                 String caller = principal.orElse("anonymous");
                 audit.info("[{}] {} {} by {}", node.identity().node(), operation, audited(arguments), caller);
@@ -171,14 +177,17 @@ final class NodeOperations implements AdminHandler {
                 .put("cluster", self.cluster().map(ClusterId::toString).orElse(null));
     }
 
+    private void checkCluster(ClusterId meant) {
+        Optional<ClusterId> mine = node.identity().cluster();
+        if (mine.isPresent() && !mine.get().equals(meant)) {
+            throw new AdminException(
+                    AdminBinding.WRONG_CLUSTER,
+                    "node " + node.identity().node() + " is part of cluster " + mine.get() + ", not of " + meant);
+        }
+    }
+
     private JsonNode joinCluster(JsonNode arguments) {
         ClusterId cluster = DescriptorJson.parse(() -> ClusterId.parse(DescriptorJson.text(arguments, "cluster")));
-        Optional<ClusterId> mine = node.identity().cluster();
-        if (mine.isPresent() && !mine.get().equals(cluster)) {
-            throw new AdminException(
-                    "WRONG_CLUSTER",
-                    "node " + node.identity().node() + " is part of cluster " + mine.get() + " already");
-        }
         node.join(cluster);
         return hello();
     }

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -81,16 +82,24 @@ final class NodeWalk {
                 continue;
             }
             statuses.put(answer.address(), answer.status());
-            for (JsonNode shard : answer.status().path("shards")) {
-                shard.path("peers").forEach(peer -> visit(peer.path("address").asText()));
-            }
-            answer.status().path("others").forEach(address -> visit(address.asText()));
+            addressesIn(answer.status()).forEach(this::visit);
             Optional<T> found = wanted.apply(answer.address(), answer.status());
             if (found.isPresent()) {
                 return found;
             }
         }
         return Optional.empty();
+    }
+
+    /** The addresses of the nodes that a status names. */
+    static List<String> addressesIn(JsonNode status) {
+        List<String> addresses = new ArrayList<>();
+        for (JsonNode shard : status.path("shards")) {
+            shard.path("peers")
+                    .forEach(peer -> addresses.add(peer.path("address").asText()));
+        }
+        status.path("others").forEach(address -> addresses.add(address.asText()));
+        return addresses;
     }
 
     private void visit(String address) {

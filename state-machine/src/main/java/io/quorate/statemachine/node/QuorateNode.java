@@ -179,6 +179,7 @@ public final class QuorateNode implements AutoCloseable {
      * @throws IOException as the constructor does
      */
     @SafeVarargs
+    @SuppressWarnings("varargs") // the array is only read
     public static QuorateNode lan(
             String name, String address, Path dataDirectory, Supplier<Application>... applications) throws IOException {
         RocksDbStateStoreFactory stores = RocksDbStateStoreFactory.lan();

@@ -88,14 +88,12 @@ final class StandingWatch {
     private Optional<String> ask(ClusterId cluster, List<String> neighbours) {
         try (ClusterCalls calls =
                 new ClusterCalls(neighbours, tls, PATIENCE, PATIENCE, line -> log.debug("[{}] {}", self, line))) {
+            calls.binding().bind(cluster); // a former neighbour's address may be that of another cluster by now
             JsonNode standing = calls.onLeader(
                     MetadataShard.ID,
                     "nodes.standing",
                     ClusterCalls.none().put("peer", self.toString()),
                     calls.deadline());
-            if (!standing.path("cluster").asText().equals(cluster.toString())) {
-                return Optional.empty(); // at a former neighbour's address is somebody else by now
-            }
             Optional<String> removed =
                     Optional.ofNullable(standing.path("removed").textValue());
             return removed.isPresent()

@@ -247,7 +247,8 @@ final class LeaderSearch {
             return "";
         }
         List<String> unreachable = nodes.values().stream()
-                .filter(node -> node.standing == Standing.UNREACHABLE && !node.message.isEmpty())
+                .filter(node -> node.standing == Standing.UNREACHABLE || node.standing == Standing.WRONG_CLUSTER)
+                .filter(node -> !node.message.isEmpty())
                 .map(node -> node.message)
                 .toList();
         boolean served = nodes.values().stream().anyMatch(node -> node.standing == Standing.SERVES);
