@@ -112,6 +112,11 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
     }
 
     void send(ShardHandle shard, List<Append> appends, long now) {
+        if (shard.isOrdered()) { // The leader may refuse one group and accept the next.
+            sendGroup(shard, appends, Timeouts.remainingMillis(appends.get(0).deadlineNanos() - now));
+            loop.counters().appendsSent.add(appends.size());
+            return;
+        }
         int from = 0;
         while (from < appends.size()) {
             Append first = appends.get(from);

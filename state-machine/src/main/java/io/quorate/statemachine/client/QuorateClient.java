@@ -60,14 +60,24 @@ public final class QuorateClient implements AutoCloseable {
 
     /** The handle of a shard, always the same one. Whether the shard exists shows when it is used. */
     public ShardClient shard(ShardId shard) {
-        return shards.computeIfAbsent(shard, this::open);
+        return shards.computeIfAbsent(shard, id -> open(id, false));
     }
 
-    private synchronized ShardHandle open(ShardId shard) {
+    /**
+     * Makes a writer that keeps the order of its appends and leaves no gap. Each call makes another one, with a writer session of its
+     * own that lasts until the client is closed.
+     *
+     * @throws IllegalStateException if the client is closed
+     */
+    public OrderedWriter orderedWriter(ShardId shard) {
+        return new OrderedWriter(open(shard, true));
+    }
+
+    private synchronized ShardHandle open(ShardId shard, boolean ordered) {
         if (closed) {
             throw new IllegalStateException("the client is closed");
         }
-        ShardHandle handle = new ShardHandle(shard, loop);
+        ShardHandle handle = new ShardHandle(shard, loop, ordered);
         loop.execute(() -> loop.open(handle));
         return handle;
     }

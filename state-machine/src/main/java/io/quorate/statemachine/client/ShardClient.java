@@ -23,7 +23,8 @@ import java.util.concurrent.ExecutionException;
  * which that is harmless: they set a value, or are done on a condition only that the first of them ends (a compare-and-set), or carry
  * an id of their own that the application keeps.
  *
- * <p>Appends of one thread are logged in the order in which it made them, as long as none is refused and sent again.
+ * <p>Appends of one thread are logged in the order in which it made them, as long as none is refused and sent again; an
+ * {@link OrderedWriter} keeps the order then too.
  *
  * <p>Futures are completed by the client's thread: what depends on them must not block there; use the {@code Async} variants for
  * what does.

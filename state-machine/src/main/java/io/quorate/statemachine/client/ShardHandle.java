@@ -31,6 +31,7 @@ final class ShardHandle implements ShardClient {
     private final ShardId id;
     private final ClientLoop loop;
     private final ClientConfig config;
+    private final boolean ordered;
     private final Inbox<PendingAppend> appends = new Inbox<>();
     private final Inbox<PendingQuery> queries = new Inbox<>();
 
@@ -44,12 +45,19 @@ final class ShardHandle implements ShardClient {
 
     private boolean closed;
 
-    ShardHandle(ShardId id, ClientLoop loop) {
+    /** @param ordered whether it serves an {@link OrderedWriter} */
+    ShardHandle(ShardId id, ClientLoop loop, boolean ordered) {
         this.id = id;
         this.loop = loop;
+        this.ordered = ordered;
         this.config = loop.config();
-        this.core = new ShardCore(id.value(), config.seeds(), config.writerSettings(), new SplittableRandom());
+        this.core = new ShardCore(
+                id.value(), config.seeds(), config.writerSettings().withOrdered(ordered), new SplittableRandom());
         this.timer = new WakeTimer(loop, () -> step(new ShardEvent.Tick()));
+    }
+
+    boolean isOrdered() {
+        return ordered;
     }
 
     @Override

@@ -78,6 +78,8 @@ final class CoreSimulation {
     private long now = 1;
     private boolean calm;
     private int submitted;
+    /** Whether some records are large, and leaders refuse the end of a message or skip what is too large for them. */
+    private boolean limited;
 
     CoreSimulation(long seed) {
         this(seed, SimulatedCore::new);
@@ -85,6 +87,11 @@ final class CoreSimulation {
 
     /** @param stepped what is stepped, made of the real core and its window */
     CoreSimulation(long seed, BiFunction<ShardCore, Integer, SimulatedCore> stepped) {
+        this(seed, stepped, false);
+    }
+
+    /** @param ordered whether the core is that of an ordered writer */
+    CoreSimulation(long seed, BiFunction<ShardCore, Integer, SimulatedCore> stepped, boolean ordered) {
         this.random = new SplittableRandom(seed);
         for (int i = 1; i <= 3; i++) {
             peers.add(new Peer(
@@ -93,7 +100,7 @@ final class CoreSimulation {
         List<String> seeds = List.of(peers.get(0).address());
         WriterSettings settings =
                 new WriterSettings(60_000, 1 + random.nextInt(20), 250 * MILLI, 2_000 * MILLI, 10 * MILLI, 250 * MILLI);
-        ShardCore real = new ShardCore("orders", seeds, settings, new SplittableRandom(seed + 1));
+        ShardCore real = new ShardCore("orders", seeds, settings.withOrdered(ordered), new SplittableRandom(seed + 1));
         this.core = stepped.apply(real, settings.window());
         log.lead(peers.get(0).id());
     }
@@ -117,6 +124,28 @@ final class CoreSimulation {
             logSome();
         }
         check();
+    }
+
+    /** Runs against leaders with limits, and checks that the log holds a prefix of the appends, in order. */
+    void runExpectingPrefix(int steps) {
+        limited = true;
+        for (int i = 0; i < steps; i++) {
+            chaos();
+        }
+        calm = true;
+        Set<Bytes> withTimeLeft = unansweredWithTimeLeft();
+        for (int i = 0; i < 20_000 && outcomes.size() < submitted; i++) {
+            settle();
+        }
+        while (!pipeline.isEmpty()) {
+            logSome();
+        }
+        check();
+        withTimeLeft.forEach(this::checkNotLeftBehind);
+        List<Bytes> applied = log.applied();
+        assertThat(applied)
+                .as("a prefix")
+                .isEqualTo(List.copyOf(commands.values()).subList(0, applied.size()));
     }
 
     private Set<Bytes> unansweredWithTimeLeft() {
@@ -177,8 +206,11 @@ final class CoreSimulation {
     private List<Bytes> submit(int count, long timeoutMillis) {
         List<Append> appends = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            Bytes command = Bytes.utf8("c" + submitted++);
-            Append append = new Append(EntryKind.USER, command, WriteConcern.MAJORITY, now + timeoutMillis * MILLI);
+            int padding = limited && random.nextInt(20) == 0 ? 1000 + random.nextInt(300) : 0;
+            Bytes command = Bytes.utf8("c" + submitted++ + " ".repeat(padding));
+            // The first failure stops an ordered writer, so short timeouts are rare there.
+            long millis = limited && random.nextInt(100) > 0 ? LONG_MILLIS : timeoutMillis;
+            Append append = new Append(EntryKind.USER, command, WriteConcern.MAJORITY, now + millis * MILLI);
             commands.put(append, command);
             appends.add(append);
         }
@@ -195,7 +227,7 @@ final class CoreSimulation {
         for (String address : core.wantsToSendTo(now)) {
             Connection connection = connections.get(address);
             if (connection != null && connection.up && random.nextInt(3) > 0) {
-                perform(core.step(now, new ShardEvent.Ready(address, 1 + random.nextInt(8), 1000)));
+                perform(core.step(now, new ShardEvent.Ready(address, 1 + random.nextInt(8), limited ? 5000 : 1000)));
             }
         }
     }
@@ -243,8 +275,30 @@ final class CoreSimulation {
         } else if (!calm && random.nextInt(6) == 0) {
             RejectReason reason = REFUSALS.get(random.nextInt(REFUSALS.size()));
             answer(connection, appends, Collections.nCopies(appends.size(), refusal(reason)));
+        } else if (limited) {
+            admitSome(connection, appends, records);
         } else {
             pipeline.add(new Handed(connection, appends, records));
+        }
+    }
+
+    /** As a leader's queue does; each node has another size limit. */
+    private void admitSome(Connection connection, List<Append> appends, List<LogRecord> records) {
+        int maxBytes = 1250 + 50 * peers.indexOf(peer(connection.address));
+        int room = calm || random.nextInt(4) > 0 ? records.size() : random.nextInt(records.size());
+        Handed handed = new Handed(connection, new ArrayList<>(), new ArrayList<>());
+        for (int i = 0; i < records.size(); i++) {
+            if (records.get(i).length() > maxBytes) {
+                answer(connection, List.of(appends.get(i)), List.of(refusal(RejectReason.TOO_LARGE)));
+            } else if (i >= room) {
+                answer(connection, List.of(appends.get(i)), List.of(refusal(RejectReason.QUEUE_FULL)));
+            } else {
+                handed.appends().add(appends.get(i));
+                handed.records().add(records.get(i));
+            }
+        }
+        if (!handed.records().isEmpty()) {
+            pipeline.add(handed);
         }
     }
 

@@ -14,6 +14,18 @@ class CoreSimulationTest {
         new CoreSimulation(seed).run(600);
     }
 
+    @Property(tries = 1500, edgeCases = EdgeCasesMode.NONE)
+    void theLogHoldsAPrefixOfWhatAnOrderedWriterAppends(@ForAll long seed) {
+        new CoreSimulation(seed, SimulatedCore::new, true).runExpectingPrefix(600);
+    }
+
+    @Test
+    void theSimulationFindsTheGapsOfAWriterThatIsNotOrdered() {
+        assertThatExceptionOfType(AssertionError.class)
+                .isThrownBy(() -> new CoreSimulation(7).runExpectingPrefix(600))
+                .withMessageContaining("a prefix");
+    }
+
     /** The test of the test. */
     @Test
     void theSimulationFindsAWriterWhoseResendsWaitBehindOneThatHasNoRoom() {

@@ -69,6 +69,17 @@ final class SequenceRing {
         }
     }
 
+    /** Whether the latest attempt of any unanswered append went there and is open. */
+    boolean anyOpenAt(String address) {
+        for (long sequence = last; sequence > lowWater; sequence--) {
+            Append append = slots[slot(sequence)];
+            if (append != null && append.isOpenAt(address)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean isEmpty() {
         return lowWater == last;
     }

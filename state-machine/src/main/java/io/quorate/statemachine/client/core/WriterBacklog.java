@@ -41,6 +41,7 @@ final class WriterBacklog {
     private static final long CLOSING_NANOS = 1_000_000_000L;
 
     private final WriterSettings settings;
+    private final WriteOrder order;
     private final BiConsumer<Append, AppendOutcome> end;
 
     /**
@@ -69,8 +70,9 @@ final class WriterBacklog {
     private Optional<Append> opening = Optional.empty();
     private Optional<Rejected> openingRejection = Optional.empty();
 
-    WriterBacklog(WriterSettings settings, BiConsumer<Append, AppendOutcome> end) {
+    WriterBacklog(WriterSettings settings, WriteOrder order, BiConsumer<Append, AppendOutcome> end) {
         this.settings = settings;
+        this.order = order;
         this.end = end;
     }
 
@@ -93,7 +95,10 @@ final class WriterBacklog {
         return session == Session.OPEN && ring.isEmpty() && !hasWork();
     }
 
-    boolean canSend() {
+    boolean canSend(String leader) {
+        if (order.isStrict() && (!orphans.isEmpty() || ring.anyOpenAt(leader))) {
+            return false;
+        }
         if (session != Session.OPEN) {
             return hasWork() && (opening.isEmpty() || !opening.get().hasOpenAttempt());
         }
@@ -121,7 +126,7 @@ final class WriterBacklog {
     }
 
     /** What goes together. */
-    private static final class Message {
+    private final class Message {
         private final List<Append> appends;
         private final int maxRequests;
         private final long maxBytes;
@@ -144,6 +149,7 @@ final class WriterBacklog {
         void add(Append append) {
             appends.add(append);
             bytes += append.length();
+            full |= order.endsMessage(append);
         }
     }
 

@@ -27,6 +27,7 @@ final class WriterCore {
     private final String shard;
     private final WriterSettings settings;
     private final LeaderSearch search;
+    private final WriteOrder order;
     private final WriterBacklog backlog;
     private final Pause pause;
     private final StallWatch stall;
@@ -39,13 +40,17 @@ final class WriterCore {
         this.shard = shard;
         this.settings = settings;
         this.search = search;
-        this.backlog = new WriterBacklog(settings, this::end);
+        this.order = new WriteOrder(settings.ordered());
+        this.backlog = new WriterBacklog(settings, order, this::end);
         this.pause = new Pause(settings.backoff(), random);
         this.stall = new StallWatch(settings.stallNanos());
     }
 
     /** Takes what became final since the last call. */
     List<Append> takeFinished() {
+        if (order.hasFailed()) {
+            backlog.forEach(this::endIfAfterFailure);
+        }
         if (finished.isEmpty()) {
             return List.of();
         }
@@ -54,8 +59,17 @@ final class WriterCore {
         return taken;
     }
 
+    /** An attempt that is on its way, and that would not be repeated, may still be answered. */
+    private void endIfAfterFailure(Append append) {
+        boolean awaitsAnswer = append.isLatestOpen() && !append.isQueued();
+        if (!append.isDone() && order.followsFailure(append) && !awaitsAnswer) {
+            end(append, append.verdict(RejectReason.INVALID, "an earlier append of this ordered writer failed"));
+        }
+    }
+
     private void end(Append append, AppendOutcome outcome) {
         append.finish(outcome);
+        order.ended(append, outcome);
         backlog.ended(append);
         if (append.kind() == EntryKind.USER) {
             finished.add(append);
@@ -84,7 +98,9 @@ final class WriterCore {
 
     /** True if the leader would be sent something if its connection were ready. */
     boolean wantsToSend(long now) {
-        return search.leader().isPresent() && !pause.holds(now) && backlog.canSend();
+        return search.leader().isPresent()
+                && !pause.holds(now)
+                && backlog.canSend(search.leader().get());
     }
 
     /** Takes attempts for the leader, in order. */
@@ -100,7 +116,8 @@ final class WriterCore {
     }
 
     void answered(AppendsAnswered event, long now) {
-        if (search.leader().filter(event.address()::equals).isPresent()) {
+        boolean fromLeader = search.leader().filter(event.address()::equals).isPresent();
+        if (fromLeader) {
             stall.answered(event.appends().size(), now);
         }
         boolean confirmed = false;
@@ -110,6 +127,9 @@ final class WriterCore {
             append.attemptAnswered(event.address());
             if (outcome instanceof Committed || outcome instanceof LeaderDurable) {
                 confirmed = true;
+                if (fromLeader) {
+                    order.accepted(append);
+                }
                 succeeded(append, outcome, now);
             } else if (outcome instanceof Indeterminate) {
                 append.becomesUncertain();
@@ -175,7 +195,7 @@ final class WriterCore {
             append.finish(rejected);
             backlog.openingFailed();
             backlog.forEach(waiting -> giveUp(waiting, rejected));
-        } else if (!append.isDone() && !append.hasOpenAttempt()) {
+        } else if (!append.isDone() && (order.isStrict() || !append.hasOpenAttempt())) {
             end(
                     append,
                     append.mayBeLogged()
@@ -222,6 +242,7 @@ final class WriterCore {
     void leaderChanged(String address) {
         stall.reset();
         pause.end();
+        order.leaderChanged();
         backlog.sendAllAgain(address);
     }
 
