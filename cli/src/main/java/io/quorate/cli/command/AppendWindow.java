@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Appends whose outcome is not known yet, oldest first. No more than half of what the smallest queue of a shard takes by its preset: it
- * refuses what it has no room for, and what is sent again then may come behind later ones. One thread's.
+ * refuses what it has no room for, and that has to be sent again. One thread's.
  */
 final class AppendWindow {
     /** Around a command, in the queue. */
@@ -41,6 +41,11 @@ final class AppendWindow {
 
     boolean isEmpty() {
         return waiting.isEmpty();
+    }
+
+    /** Whether {@link #settleOldest} would return at once. */
+    boolean isOldestDone() {
+        return !waiting.isEmpty() && waiting.peek().outcome().isDone();
     }
 
     /** Waits for the outcome of the oldest, which leaves. */

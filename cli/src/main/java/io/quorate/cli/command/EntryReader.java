@@ -7,12 +7,13 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /** Entries of a stream, by lines or by lengths. */
-final class EntryReader {
+final class EntryReader implements EntryInput {
     private static final int MAX_BYTES = 64 << 20;
     private static final int LENGTH_BYTES = 4;
 
     private final InputStream in;
-    private final boolean framed;
+    /** The one or two bytes that end a line; none for frames. */
+    private final byte[] lineEnd;
     /** Bytes of whole entries that were read. */
     private long offset;
 
@@ -21,24 +22,44 @@ final class EntryReader {
 
     private int from;
     private int to;
+    private boolean lineEnded;
 
     EntryReader(InputStream in, boolean framed) {
-        this.in = in;
-        this.framed = framed;
+        this(in, framed ? new byte[0] : new byte[] {'\n'});
     }
 
-    /** The input is no sequence of entries; says at which byte. */
+    /** @param lineEnd a line feed in the input's character set; two bytes are found at even offsets only */
+    EntryReader(InputStream in, byte[] lineEnd) {
+        this.in = in;
+        this.lineEnd = lineEnd.clone();
+    }
+
+    /** The input is no sequence of entries; says at which byte or line. */
     static final class MalformedInputException extends Exception {
         private static final long serialVersionUID = 1;
 
         MalformedInputException(long offset, String message) {
-            super("byte " + offset + ": " + message);
+            this("byte " + offset + ": " + message);
+        }
+
+        MalformedInputException(String message) {
+            super(message);
         }
     }
 
-    /** The next entry; empty at the end. */
-    Optional<Bytes> next() throws IOException, MalformedInputException {
-        return framed ? frame() : line();
+    @Override
+    public Optional<Bytes> next() throws IOException, MalformedInputException {
+        return lineEnd.length == 0 ? frame() : line(true);
+    }
+
+    @Override
+    public boolean skip() throws IOException, MalformedInputException {
+        return (lineEnd.length == 0 ? frame() : line(false)).isPresent();
+    }
+
+    /** Whether the last line had a line end; only the last of the input may lack one. */
+    boolean lineEnded() {
+        return lineEnded;
     }
 
     private Optional<Bytes> frame() throws IOException, MalformedInputException {
@@ -66,31 +87,43 @@ final class EntryReader {
         return Optional.of(Bytes.wrap(bytes));
     }
 
-    private Optional<Bytes> line() throws IOException, MalformedInputException {
+    /** @param keep false drops the line's bytes, so that it may have any length */
+    private Optional<Bytes> line(boolean keep) throws IOException, MalformedInputException {
         if (from == to && !fill()) {
             return Optional.empty();
         }
+        long begin = offset;
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        boolean ended = false;
-        while (!ended && (from < to || fill())) {
-            int end = from;
-            while (end < to && buffer[end] != '\n') {
-                end++;
+        lineEnded = false;
+        while (!lineEnded && (from < to || fill())) {
+            int end = findLineEnd();
+            if (line.size() + end - from > MAX_BYTES) {
+                throw new MalformedInputException(begin, "a line of more than " + MAX_BYTES + " bytes");
             }
-            line.write(buffer, from, end - from);
-            if (line.size() > MAX_BYTES) {
-                throw new MalformedInputException(offset, "a line of more than " + MAX_BYTES + " bytes");
-            }
-            ended = end < to;
-            from = ended ? end + 1 : end;
+            line.write(buffer, from, keep ? end - from : 0);
+            lineEnded = end < to;
+            int next = lineEnded ? end + lineEnd.length : end;
+            offset += next - from;
+            from = next;
         }
-        offset += line.size() + 1L;
         return Optional.of(Bytes.wrap(line.toByteArray()));
+    }
+
+    /** Where the next line end begins in the buffer; {@link #to} if it holds none. */
+    private int findLineEnd() {
+        int last = lineEnd.length - 1;
+        for (int at = from; at + last < to; at += lineEnd.length) {
+            if (buffer[at] == lineEnd[0] && buffer[at + last] == lineEnd[last]) {
+                return at;
+            }
+        }
+        return to;
     }
 
     private boolean fill() throws IOException {
         from = 0;
         to = Math.max(0, in.read(buffer));
+        to += in.readNBytes(buffer, to, to % lineEnd.length); // Completes a character of two bytes.
         return to > 0;
     }
 }

@@ -1,21 +1,23 @@
 package io.quorate.cli.command;
 
 import io.quorate.cli.command.EntryReader.MalformedInputException;
+import io.quorate.statemachine.client.OrderedWriter;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import java.io.BufferedInputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Appends. */
@@ -24,17 +26,24 @@ import picocli.CommandLine.Spec;
         description = {
             "Appends each line of a file, without its line end, as one entry, each once.",
             "",
-            "They are in the order of the file as long as the shard refuses none for the moment, for example since its queue is full: "
-                    + "such an entry is sent again, and may come behind later ones.",
+            "The input is UTF-8, or UTF-16 with a byte order mark; lines end with LF or CRLF. Entries are UTF-8 without the mark. Other "
+                    + "input is refused; --raw takes any.",
+            "",
+            "Entries are appended in the order of the file. The command stops at the first one that fails, appends none after it, and "
+                    + "says with which --skip to resume.",
             "",
             "With --framed each entry is preceded by its length as 4 bytes, big-endian, and may hold any bytes. Input that ends within "
-                    + "an entry ends the command with 2, behind the entries before; the message counts them."
+                    + "an entry ends the command with 2, after the entries before it; the message counts them."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
         footerHeading = "%nExamples:%n",
-        footer = {"  quorate log append audit --input events.txt", "  quorate log append audit --input - --framed"})
-final class LogAppendCommand extends OnOneShard implements Runnable {
+        footer = {
+            "  quorate log append audit --input events.txt",
+            "  quorate log append audit --input events.txt --skip 1200",
+            "  quorate log append audit --input - --framed"
+        })
+final class LogAppendCommand extends OnOneShard implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
@@ -48,60 +57,108 @@ final class LogAppendCommand extends OnOneShard implements Runnable {
     @Option(names = "--framed", description = "The input is framed by lengths, not by lines.")
     private boolean framed;
 
-    private final AppendTally tally = new AppendTally();
+    @Option(names = "--raw", description = "Split the input at line feeds, and keep every other byte as it is.")
+    private boolean raw;
+
+    @Option(
+            names = "--encoding",
+            paramLabel = "ENCODING",
+            defaultValue = "text",
+            description = "How lines are written: text, hex or base64. Default: ${DEFAULT-VALUE}")
+    private Encoding encoding;
+
+    @Option(
+            names = "--skip",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "Pass over the first N lines or frames. Default: ${DEFAULT-VALUE}")
+    private long skip;
+
     private final AppendWindow outstanding = new AppendWindow();
+    private AppendTally tally;
 
     @Override
-    public void run() {
+    public Integer call() {
         boolean standard = input.toString().equals("-");
         if (!standard) {
             Converters.readable(spec, "--input", input);
         }
+        checkOptions();
         ShardDescriptor found = cluster().find(output()::progress, shard());
         ShardKinds.requireWritable(found, LogApplication.NAME);
-        try (InputStream in = new BufferedInputStream(standard ? System.in : Files.newInputStream(input), 1 << 16);
+        tally = new AppendTally(skip);
+        Optional<CommandFailure> unread = Optional.empty();
+        try (BufferedInputStream in =
+                        new BufferedInputStream(standard ? System.in : new FileInputStream(input.toFile()), 1 << 16);
                 QuorateClient client = cluster().client(found)) {
-            append(client.shard(shard()), new EntryReader(in, framed));
+            append(client.orderedWriter(shard()), entries(in));
+        } catch (MalformedInputException e) {
+            unread = Optional.of(new CommandFailure(
+                    ExitCode.USAGE, "--input " + input + ", " + e.getMessage() + "; " + tally.text(), e));
         } catch (IOException e) {
-            throw new CommandFailure(ExitCode.FAILED, "--input: " + Failures.text(e) + "; " + tally.text(), e);
+            unread = Optional.of(
+                    new CommandFailure(ExitCode.FAILED, "--input: " + Failures.text(e) + "; " + tally.text(), e));
         }
-        tally.result().ifPresent(failure -> {
-            throw failure;
-        });
-        output().print(
-                        Map.of(
-                                "appended",
-                                tally.appended(),
-                                "lastLsn",
-                                tally.last().value()),
-                        tally.text());
+        return report(tally.failed() ? tally.result() : unread).status();
+    }
+
+    private void checkOptions() {
+        if (framed && raw || (framed || raw) && encoding != Encoding.TEXT) {
+            throw new ParameterException(spec.commandLine(), "give only one of --framed, --raw and --encoding");
+        }
+        if (skip < 0) {
+            throw new ParameterException(spec.commandLine(), "--skip: '" + skip + "' is not a number of 0 or more");
+        }
+    }
+
+    /** The input after what is to be skipped. */
+    private EntryInput entries(BufferedInputStream in) throws IOException, MalformedInputException {
+        EntryInput entries = framed || raw ? new EntryReader(in, framed) : new TextLines(in, encoding);
+        for (long skipped = 0; skipped < skip; skipped++) {
+            if (!entries.skip()) {
+                throw new CommandFailure(
+                        ExitCode.USAGE, "--skip " + skip + ": the input has only " + Amount.entries(skipped));
+            }
+        }
+        return entries;
     }
 
     /** However the input ends: what was read before is appended, and its outcome known. */
-    private void append(ShardClient client, EntryReader entries) throws IOException {
+    private void append(OrderedWriter writer, EntryInput entries) throws IOException, MalformedInputException {
         try {
             Optional<Bytes> entry;
             while (!tally.failed() && (entry = entries.next()).isPresent()) {
                 Bytes command = io.quorate.statemachine.logapp.LogCommand.append(entry.get())
                         .encode();
-                while (!outstanding.hasRoomFor(command.length())) {
+                while (outstanding.isOldestDone() || !outstanding.hasRoomFor(command.length())) {
                     tally.settle(outstanding.settleOldest());
                 }
-                outstanding.add(command.length(), client.append(command));
+                outstanding.add(command.length(), writer.append(command));
             }
-        } catch (MalformedInputException e) {
-            settleAll();
-            throw tally.result()
-                    .orElseGet(() -> new CommandFailure(
-                            ExitCode.USAGE, "--input " + input + ", " + e.getMessage() + "; " + tally.text(), e));
         } finally {
-            settleAll();
+            while (!outstanding.isEmpty()) {
+                tally.settle(outstanding.settleOldest());
+            }
         }
     }
 
-    private void settleAll() {
-        while (!outstanding.isEmpty()) {
-            tally.settle(outstanding.settleOldest());
+    private ExitCode report(Optional<CommandFailure> failure) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("appended", tally.appended());
+        json.put("lastLsn", tally.last().value());
+        if (failure.isEmpty()) {
+            output().print(json, tally.text());
+            return ExitCode.OK;
         }
+        ExitCode code = failure.get().code();
+        String message = failure.get().getMessage() + "; " + tally.resume(shard());
+        if (!output().json()) {
+            throw new CommandFailure(code, message, failure.get());
+        }
+        json.put("skip", tally.done());
+        json.put("undecided", tally.undecided());
+        json.put("error", ErrorReport.json(code, message));
+        output().line(Output.toJson(json));
+        return code;
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
@@ -10,7 +11,7 @@ import io.quorate.wal.log.RejectReason;
 import org.junit.jupiter.api.Test;
 
 class AppendTallyTest {
-    private final AppendTally tally = new AppendTally();
+    private final AppendTally tally = new AppendTally(0);
 
     private static AppendOutcome committed(long lsn) {
         return new AppendOutcome.Committed(new Lsn(lsn), ApplyResult.of(Bytes.EMPTY));
@@ -31,12 +32,28 @@ class AppendTallyTest {
         AppendOutcome tooLarge = new AppendOutcome.Rejected(RejectReason.TOO_LARGE, "too large");
         tally.settle(tooLarge);
         assertThat(tally.result().orElseThrow().code()).isEqualTo(ExitCode.REFUSED);
-        tally.settle(committed(2));
-        CommandFailure failure = tally.result().orElseThrow();
+        AppendTally resumed = new AppendTally(10);
+        resumed.settle(committed(2));
+        resumed.settle(tooLarge);
+        CommandFailure failure = resumed.result().orElseThrow();
         assertThat(failure.code()).isEqualTo(ExitCode.FAILED);
         assertThat(failure)
-                .hasMessageStartingWith("entry 1 of the input: too large")
+                .hasMessageStartingWith("entry 12 of the input: too large")
                 .hasMessageEndingWith("at lsn 2");
+        assertThat(resumed.resume(new ShardId("s")))
+                .isEqualTo("nothing from entry 12 on was appended: resume with --skip 11");
+    }
+
+    @Test
+    void entriesThatMayBeInTheLogAreNotPassedOverInSilence() {
+        tally.settle(committed(2));
+        tally.settle(new AppendOutcome.Indeterminate("silence"));
+        tally.settle(committed(4));
+        tally.settle(new AppendOutcome.Rejected(RejectReason.INVALID, "not sent"));
+        assertThat(tally.done()).isEqualTo(1);
+        assertThat(tally.resume(new ShardId("s")))
+                .startsWith("up to 2 more may have been appended")
+                .contains("'quorate log tail s --from 3'");
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,7 +30,7 @@ class LogAppendInputTest {
 
     @BeforeAll
     static void foundACluster() throws IOException {
-        nodes = new LocalNodes(directory, 1, "drain: 1s\n");
+        nodes = new LocalNodes(directory, 1, "drain: 1s\nlimits:\n  entrySize: 4KiB\n  queueEntries: 16\n");
         nodes.start(1);
         assertThat(run("init").status()).isZero();
     }
@@ -53,6 +54,16 @@ class LogAppendInputTest {
     private static CommandRun append(String shard, byte[] input, String... options) {
         assertThat(run("shards", "create", shard, "--application", "log").status())
                 .isZero();
+        return resume(shard, input, options);
+    }
+
+    private static List<String> entries(String shard) throws IOException {
+        return CommandCluster.ONE_OBJECT
+                .readTree(run("log", "tail", shard, "--json").out())
+                .findValuesAsText("entry");
+    }
+
+    private static CommandRun resume(String shard, byte[] input, String... options) {
         System.setIn(new ByteArrayInputStream(input));
         List<String> args = new ArrayList<>(List.of("log", "append", shard, "--input", "-"));
         args.addAll(List.of(options));
@@ -80,6 +91,42 @@ class LogAppendInputTest {
         assertThat(run.out()).contains("\"appended\":4");
         assertThat(run("log", "tail", "lines", "--json").out())
                 .containsSubsequence("one", "two", "three without an end");
+    }
+
+    @Test
+    void aLineThatIsTooLargeStopsTheCommandWithoutAGapAndTheRestCanBeResumed() throws IOException {
+        byte[] input = utf8("one\ntwo\n" + "x".repeat(5000) + "\nfour\nfive\n");
+        CommandRun run = append("large", input);
+        assertThat(run.status()).as(run.toString()).isEqualTo(ExitCode.FAILED.status());
+        assertThat(run.err()).contains("entry 3 of the input", "resume with --skip 2");
+        assertThat(entries("large")).containsExactly("one", "two");
+
+        assertThat(resume("large", input, "--skip", "2", "--json").out())
+                .startsWith("{\"appended\":0,\"lastLsn\":0,\"skip\":2,\"undecided\":0,\"error\":{\"kind\":\"refused\"");
+        assertThat(resume("large", input, "--skip", "3").status()).isZero();
+        assertThat(entries("large")).containsExactly("one", "two", "four", "five");
+        assertThat(resume("large", input, "--skip", "6").err()).contains("the input has only 5 entries");
+    }
+
+    @Test
+    void linesKeepTheirOrderWhileTheLeadersQueueOverflows() throws IOException {
+        List<String> lines = IntStream.range(0, 300).mapToObj(Integer::toString).toList();
+        CommandRun run = append("crowded", utf8(String.join("\n", lines)));
+        assertThat(run.status()).as(run.toString()).isZero();
+        assertThat(entries("crowded")).isEqualTo(lines);
+    }
+
+    @Test
+    void aLineThatIsNotTextStopsTheCommandAndRawKeepsEveryByte() throws IOException {
+        byte[] input = "one\r\ngrün\r\nthree\r\n".getBytes(StandardCharsets.ISO_8859_1);
+        CommandRun run = append("latin", input);
+        assertThat(run.status()).as(run.toString()).isEqualTo(ExitCode.USAGE.status());
+        assertThat(run.err()).contains("line 2: it is not valid UTF-8", "--raw", "resume with --skip 1");
+        assertThat(entries("latin")).containsExactly("one");
+
+        assertThat(append("raw", input, "--raw").status()).isZero();
+        assertThat(run("log", "tail", "raw", "--json").out()).contains("\"one\\r\"", "\"entryBase64\":\"Z3L8bg0=\"");
+        assertThat(resume("raw", input, "--raw", "--framed").status()).isEqualTo(ExitCode.USAGE.status());
     }
 
     @Test
