@@ -120,6 +120,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     }
 
     private RaftServer build(Parameters parameters) throws IOException {
+        RatisGlobals.initialize();
         RaftProperties properties = config.raft().toProperties(directory.raft());
         int colon = config.address().lastIndexOf(':');
         GrpcConfigKeys.Server.setHost(properties, config.address().substring(0, colon));
@@ -149,13 +150,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         log.info("[{}] serves {} shards at {}", config.self(), lives.all().size(), config.address());
     }
 
-    /**
-     * Ratis would end the process where its port is taken, and at any exception that nobody caught, in whoever's thread. A library
-     * must not.
-     */
     private void listen() throws IOException {
-        ExitUtils.disableSystemExit();
-        ExitUtils.setTerminateOnUncaughtException(false);
         try {
             server.start();
         } catch (ExitUtils.ExitException e) {
