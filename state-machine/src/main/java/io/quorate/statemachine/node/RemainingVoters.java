@@ -1,6 +1,7 @@
 package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.raft.TransferBackoff;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
@@ -50,8 +51,9 @@ record RemainingVoters(ShardId shard, List<Voter> voters) {
 
     /** Who has a problem does not count: whether it still logs is not known, and it may not come back by itself. */
     private static Optional<String> trouble(JsonNode replica, long behind) {
-        if (replica.path("problem").isTextual()) {
-            return Optional.of("has a problem (" + replica.path("problem").asText() + ")");
+        JsonNode problem = replica.path("problem");
+        if (problem.isTextual() && !TransferBackoff.isTransferProblem(problem.asText())) {
+            return Optional.of("has a problem (" + problem.asText() + ")");
         }
         if (behind > LogStatus.MAX_LAG_ENTRIES) {
             return Optional.of("is " + behind + " entries behind");

@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.store.Position;
 import io.quorate.wal.io.DurableFiles;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -87,8 +88,15 @@ final class CheckpointStorage implements StateMachineStorage {
 
     @Override
     public void init(RaftStorage storage) throws IOException {
-        directory = storage.getStorageDir().getStateMachineDir().toPath();
+        File given = storage.getStorageDir().getStateMachineDir();
+        directory = given.toPath().getParent().toRealPath().resolve(given.getName());
         reload();
+    }
+
+    /** Ratis names the files that it sends relative to this directory, which must be absolute because their paths are. */
+    @Override
+    public File getSnapshotDir() {
+        return directory.toFile();
     }
 
     /** Looks again at what is on disk. */

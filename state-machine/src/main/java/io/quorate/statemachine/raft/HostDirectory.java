@@ -56,6 +56,17 @@ final class HostDirectory {
         DurableFiles.syncDirectory(root);
     }
 
+    /**
+     * Returns the absolute form of a data directory. {@code ..} is resolved by name, as for the node's identity file. A directory that
+     * already holds Raft logs is used as the operating system finds it, which differs only where {@code ..} follows a symbolic link.
+     */
+    static Path locate(Path given) throws IOException {
+        Path byName = given.toAbsolutePath().normalize();
+        boolean elsewhere =
+                Files.isDirectory(given.resolve("raft")) && !(Files.exists(byName) && Files.isSameFile(given, byName));
+        return elsewhere ? given.toRealPath() : byName;
+    }
+
     /** Ratis' storage directory. */
     Path raft() {
         return raft;

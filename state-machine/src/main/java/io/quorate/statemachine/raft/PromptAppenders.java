@@ -5,6 +5,7 @@ import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
@@ -70,6 +71,7 @@ public final class PromptAppenders implements RpcType {
         private final long requestBytes;
 
         private final Senders senders;
+        private final CheckpointTransfers transfers;
         private final Witnesses witnesses;
         private final boolean fromWitness;
         private final boolean toWitness;
@@ -85,7 +87,7 @@ public final class PromptAppenders implements RpcType {
         private volatile long heldUntilNanos = System.nanoTime();
         /** The follower was sent word of commits up to this index. Where that is lost, the next heartbeat has it again. */
         private volatile long toldIndex = -1;
-        /** The follower needs a checkpoint, and may not be sent one: see {@link Witnesses#inPlaceOf}. */
+        /** The follower needs a checkpoint, and may not be sent one now: see {@link Witnesses#inPlaceOf} and {@link TransferBackoff}. */
         private volatile boolean withheld;
         /** The last entry that was sent, perhaps by a sender that failed before this one, and when. Used by the sender's thread alone. */
         private long sentIndex = getRaftLog().getNextIndex() - 1;
@@ -100,6 +102,7 @@ public final class PromptAppenders implements RpcType {
             RatisStateMachineAdapter machine = (RatisStateMachineAdapter) division.getStateMachine();
             ShardContext shard = ((RatisShard) machine.events()).context();
             this.senders = shard.senders();
+            this.transfers = new CheckpointTransfers(follower);
             this.witnesses = shard.witnesses();
             this.fromWitness = shard.state().isWitness();
             this.toWitness = RaftView.isWitness(follower.getPeer());
@@ -192,7 +195,22 @@ public final class PromptAppenders implements RpcType {
         }
 
         @Override
+        public Optional<String> problem() {
+            return transfers.problem();
+        }
+
+        @Override
         public SnapshotInfo shouldInstallSnapshot() {
+            SnapshotInfo checkpoint = checkpointToSend();
+            if (checkpoint == null) {
+                transfers.notNeeded();
+                return null;
+            }
+            withheld = !transfers.tryStart(checkpoint.getIndex());
+            return withheld ? null : checkpoint;
+        }
+
+        private SnapshotInfo checkpointToSend() {
             SnapshotInfo needed = neededCheckpoint();
             if (needed == null || !fromWitness && !toWitness) {
                 withheld = false;
@@ -216,7 +234,7 @@ public final class PromptAppenders implements RpcType {
                     ? List.of(newInstallSnapshotNotificationRequest(snapshot.getTermIndex()).toBuilder()
                             .setSnapshotChunk(WitnessStore.sent(requestId, snapshot.getTermIndex()))
                             .build())
-                    : super.newInstallSnapshotRequests(requestId, snapshot);
+                    : transfers.watch(super.newInstallSnapshotRequests(requestId, snapshot));
         }
 
         /** Null for none, as in Ratis. See {@link UnreadableLog}. */
@@ -232,6 +250,7 @@ public final class PromptAppenders implements RpcType {
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
+            transfers.finish(); // Ratis sends a heartbeat right after each transfer
             repeatWhatIsNotAcknowledged();
             long next = getFollower().getNextIndex();
             long committed = getRaftLog().getLastCommittedIndex();

@@ -1,7 +1,9 @@
 package io.quorate.statemachine.raft;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.apache.ratis.conf.RaftProperties;
 
 /**
@@ -171,7 +173,15 @@ public record RatisSettings(
     }
 
     RaftProperties toProperties(Path storage) {
-        RaftProperties p = new RaftProperties();
+        RaftProperties p = new RaftProperties() {
+            /** Ratis would split the path at commas and substitute variables in it. */
+            @Override
+            public List<File> getFiles(String name, List<File> otherwise) {
+                return name.equals("raft.server.storage.dir")
+                        ? List.of(storage.toFile())
+                        : super.getFiles(name, otherwise);
+            }
+        };
         p.set("raft.rpc.type", PromptAppenders.class.getName());
         p.set("raft.server.storage.dir", storage.toString());
         p.set("raft.server.rpc.timeout.min", electionTimeoutMin.toMillis() + "ms");

@@ -343,7 +343,8 @@ final class RatisShard implements HostedShard, GroupEvents {
                 .or(this::miscast)
                 .or(() -> view.staysOpen() ? Optional.empty() : Optional.of(context.closed()))
                 .or(() -> shared.disk().isFull() ? Optional.of(shared.disk().message()) : Optional.empty())
-                .or(state.facts().standing()::problem);
+                .or(state.facts().standing()::problem)
+                .or(context.senders()::problem);
     }
 
     private Optional<String> miscast() {

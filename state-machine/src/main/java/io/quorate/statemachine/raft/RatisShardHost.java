@@ -11,6 +11,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -73,12 +74,12 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     public RatisShardHost(HostConfig config, Function<RatisShardHost, GrpcServices.Customizer> services)
             throws IOException {
         this.config = config;
-        this.directory = new HostDirectory(
-                config.dataDirectory(), config.cluster(), config.raft().appenderBytes());
+        Path root = HostDirectory.locate(config.dataDirectory());
+        this.directory = new HostDirectory(root, config.cluster(), config.raft().appenderBytes());
         this.executors = NodeExecutors.create(config.self().node().value());
         this.peers =
                 new GrpcPeerCalls(config.cluster(), PEER_TIMEOUT, address -> GrpcWiring.connect(address, config.tls()));
-        this.disk = new DiskGuard(config.dataDirectory(), config.diskReserveBytes());
+        this.disk = new DiskGuard(root, config.diskReserveBytes());
         this.preloads = new Preloads(config, directory, disk);
         this.lives = new ShardLives(
                 config, directory, new RatisGroups(this::checkNotRefused, this::server, calls), preloads, this::serve);

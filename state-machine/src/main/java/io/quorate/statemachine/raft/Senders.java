@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +29,9 @@ final class Senders {
     /** To one follower. */
     interface Sender extends LogAppender {
         Progress progress();
+
+        /** Describes a checkpoint transfer to the follower that keeps failing. */
+        Optional<String> problem();
     }
 
     private static final Logger log = LoggerFactory.getLogger(Senders.class);
@@ -55,6 +59,11 @@ final class Senders {
 
     UnreadableLog unreadable() {
         return unreadable;
+    }
+
+    /** The first {@link Sender#problem}, if any sender has one. */
+    Optional<String> problem() {
+        return running.stream().flatMap(sender -> sender.problem().stream()).findFirst();
     }
 
     /** A peer leaves for a moment and keeps its log: Ratis would send it the whole state, as to every newcomer. */

@@ -96,12 +96,13 @@ class EmbeddedGroupTest {
         return new ShardDescriptor(cluster, new ShardId("fruit"), Generation.FIRST, "tally", voters);
     }
 
-    /** Small segments and frequent checkpoints, so that the log behind them really goes. */
+    /** Small segments and frequent checkpoints, so that the log behind them really goes. The storage path is relative. */
     private RaftProperties properties(RaftPeer peer) {
         RaftProperties p = new RaftProperties();
+        Path storage = directory.resolve(peer.getId() + "-raft");
         p.set(
                 "raft.server.storage.dir",
-                directory.resolve(peer.getId() + "-raft").toString());
+                Path.of("").toAbsolutePath().relativize(storage).toString());
         p.set("raft.grpc.server.port", peer.getAddress().split(":")[1]);
         p.set("raft.server.rpc.timeout.min", "1s");
         p.set("raft.server.rpc.timeout.max", "2s");
@@ -257,7 +258,7 @@ class EmbeddedGroupTest {
         }
         awaitEqual();
         assertThatThrownBy(() -> QuorateStateMachine.prepare(properties(torn), new Parameters(), (id, failure) -> {}))
-                .hasMessageContaining("a server has " + directory.resolve(torn.getId() + "-raft"))
+                .hasMessageContaining("a server has " + properties(torn).get("raft.server.storage.dir"))
                 .hasMessageContaining("open");
         stop(torn);
         tearTail(torn);

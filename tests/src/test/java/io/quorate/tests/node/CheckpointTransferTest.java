@@ -1,0 +1,102 @@
+package io.quorate.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.process.FreePorts;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A new peer receives its shard as a checkpoint. */
+@Tag("integration")
+class CheckpointTransferTest {
+    private static final ShardId SHARD = new ShardId("s");
+
+    private final List<Integer> ports = FreePorts.pick(2);
+    private final String first = "127.0.0.1:" + ports.get(0);
+    private final String second = "127.0.0.1:" + ports.get(1);
+
+    @TempDir
+    private Path directory;
+
+    private ClusterAdmin admin() {
+        return new ClusterAdmin(List.of(first), Optional.empty(), Nodes.PATIENCE, line -> {});
+    }
+
+    private void writeCheckpoint(ClusterAdmin admin) {
+        admin.init(1);
+        admin.createShard(SHARD, "kv", List.of(), 1);
+        try (QuorateClient client = QuorateClient.of(first)) {
+            KvClient.of(client.shard(SHARD)).put(Bytes.utf8("k"), Bytes.utf8("v"));
+        }
+        admin.checkpoint(SHARD);
+    }
+
+    private static HostedShard replica(QuorateNode node) {
+        return node.host().orElseThrow().find(SHARD).orElseThrow();
+    }
+
+    private static Path checkpointFile(Path data, HostedShard shard) throws IOException {
+        Path checkpoints = data.resolve("raft/" + shard.descriptor().groupId() + "/sm");
+        try (Stream<Path> files = Files.walk(checkpoints)) {
+            return files.filter(file -> file.toString().endsWith(".sst"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    @Test
+    void anyPathOfADataDirectoryWorks() throws IOException {
+        Path relative = Path.of("").toAbsolutePath().relativize(directory);
+        Path linked = Files.createDirectory(directory.resolve("linked"));
+        Files.createSymbolicLink(directory.resolve("link"), linked);
+        try (QuorateNode n1 = QuorateNode.lan("n1", first, relative.resolve("absent/../one, ${user.name}"));
+                QuorateNode n2 = QuorateNode.lan("n2", second, relative.resolve("./link/two words"));
+                ClusterAdmin admin = admin()) {
+            writeCheckpoint(admin);
+            admin.addPeer(SHARD, second, true);
+
+            assertThat(checkpointFile(directory.resolve("one, ${user.name}"), replica(n1)))
+                    .hasSameBinaryContentAs(checkpointFile(linked.resolve("two words"), replica(n2)));
+            assertThat(replica(n1).status().peers()).hasSize(2);
+        }
+    }
+
+    @Test
+    void aTransferThatKeepsFailingShowsInHealthUntilItSucceeds() throws IOException {
+        try (QuorateNode n1 = QuorateNode.lan("n1", first, directory.resolve("n1"));
+                QuorateNode n2 = QuorateNode.lan("n2", second, directory.resolve("n2"));
+                ClusterAdmin admin = admin()) {
+            writeCheckpoint(admin);
+            Path file = checkpointFile(directory.resolve("n1"), replica(n1));
+            Path aside = Files.move(file, directory.resolve("aside"));
+
+            CompletableFuture<?> added = CompletableFuture.runAsync(() -> admin.addPeer(SHARD, second, true));
+            String problem = await().atMost(Nodes.PATIENCE)
+                    .until(() -> replica(n1).status().health(), Optional::isPresent)
+                    .orElseThrow();
+            assertThat(problem)
+                    .contains("checkpoint transfer to " + n2.identity().peer(), file.getFileName() + "");
+
+            Files.move(aside, file);
+            added.join();
+            assertThat(replica(n1).status().health()).isEmpty();
+            assertThat(replica(n1).status().peers()).hasSize(2);
+        }
+    }
+}
