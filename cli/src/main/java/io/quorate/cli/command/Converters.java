@@ -9,6 +9,7 @@ import io.quorate.cli.setting.Keywords;
 import io.quorate.cli.setting.NumberText;
 import io.quorate.cli.setting.PathText;
 import io.quorate.cli.text.ProcessArguments;
+import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -306,6 +307,7 @@ final class Converters {
             if (!HOST.matcher(text).matches()) {
                 throw new TypeConversionException("address '" + text + "' is not host:port, nor [IPv6 address]:port");
             }
+            parsed(NodeAddress::parse, text);
             return text;
         }
     }

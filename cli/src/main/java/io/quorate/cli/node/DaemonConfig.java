@@ -1,8 +1,10 @@
 package io.quorate.cli.node;
 
 import io.quorate.archive.s3.S3Access;
+import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -134,8 +136,10 @@ public record DaemonConfig(
         return address;
     }
 
+    /** A name need not resolve yet: an orchestrator may publish it only once the node runs. */
     static ListenAddress requireReachable(ListenAddress address) {
-        if (address.resolve().getAddress().isAnyLocalAddress()) {
+        NodeAddress.checkAdvertised(address.toString());
+        if (address.lookUp().filter(InetAddress::isAnyLocalAddress).isPresent()) {
             throw new IllegalArgumentException(
                     address + " is no address that other nodes could connect to: set 'advertise' to one");
         }

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Where a server listens.
@@ -39,10 +40,17 @@ public record ListenAddress(String host, int port) {
      * @throws IllegalArgumentException if the host has no address
      */
     public InetSocketAddress resolve() {
+        InetAddress address =
+                lookUp().orElseThrow(() -> new IllegalArgumentException("host '" + host + "' has no address"));
+        return new InetSocketAddress(address, port);
+    }
+
+    /** Returns the host's address, if it has one now. */
+    Optional<InetAddress> lookUp() {
         try {
-            return new InetSocketAddress(InetAddress.getByName(host), port);
+            return Optional.of(InetAddress.getByName(host));
         } catch (UnknownHostException e) {
-            throw new IllegalArgumentException("host '" + host + "' has no address", e);
+            return Optional.empty();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.net.NodeAddress;
 import java.util.Optional;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -25,9 +26,8 @@ final class Channels {
     }
 
     ManagedChannel open(String address) {
-        int colon = address.lastIndexOf(':');
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
-                        address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)))
+        NettyChannelBuilder builder = NodeAddress.parse(address)
+                .channel()
                 .eventLoopGroup(loop)
                 .channelType(NettyUtils.getSocketChannelClass(loop.parent()))
                 .directExecutor()

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.WriterSettings;
+import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.topology.ClusterId;
-import io.quorate.topology.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -46,7 +46,7 @@ public record ClientConfig(
 
     public ClientConfig {
         seeds = List.copyOf(seeds);
-        seeds.forEach(Peer::checkAddress);
+        seeds.forEach(NodeAddress::parse);
         Objects.requireNonNull(cluster, "cluster");
         Objects.requireNonNull(tls, "tls");
         Objects.requireNonNull(whenFull, "whenFull");

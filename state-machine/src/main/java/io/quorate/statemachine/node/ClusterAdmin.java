@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -62,7 +63,7 @@ public final class ClusterAdmin implements AutoCloseable {
         if (seeds.isEmpty()) {
             throw new IllegalArgumentException("no address of a node");
         }
-        seeds.forEach(Peer::checkAddress);
+        seeds.forEach(NodeAddress::parse);
         this.seeds = List.copyOf(seeds);
         this.tls = tls;
         this.calls = new ClusterCalls(this.seeds, tls, patience, reach, progress);

@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -48,7 +49,7 @@ public record NodeConfig(
         ShippingConfig shipping) {
     public NodeConfig {
         Objects.requireNonNull(node, "node");
-        Peer.checkAddress(address);
+        NodeAddress.checkAdvertised(address);
         Peer.checkAddress(listen);
         Objects.requireNonNull(dataDirectory, "dataDirectory");
         Objects.requireNonNull(stores, "stores");

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.net.NodeAddress;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -97,7 +98,8 @@ public final class GrpcWiring {
 
     /** A channel to a node; the caller closes it. */
     public static ManagedChannel connect(String address, Optional<TlsFiles> tls) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(address)
+        NettyChannelBuilder builder = NodeAddress.parse(address)
+                .channel()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .intercept(DETACHED);
         if (tls.isEmpty()) {
