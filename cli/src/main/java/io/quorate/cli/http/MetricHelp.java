@@ -20,6 +20,9 @@ final class MetricHelp {
             Map.entry("quorate_checkpoint_seconds", "Making a checkpoint durable."),
             Map.entry("quorate_read_probe_seconds", "A round that confirms the leader for linearizable reads."),
             Map.entry("quorate_rejects_total", "Appends that were rejected, by reason."),
+            Map.entry(
+                    "quorate_tls_expiry_seconds",
+                    "Until the certificate in use, or its CA, expires; negative afterwards."),
             Map.entry("quorate_sessions", "Writer sessions that are open."),
             Map.entry("quorate_slots", "Replication slots of the shard."),
             Map.entry(

@@ -1,22 +1,29 @@
 package io.quorate.cli.node;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.cli.http.HealthCheck;
 import io.quorate.cli.http.MetricsPage;
 import io.quorate.cli.http.NodeHttpServer;
 import io.quorate.cli.http.WalEndpoint;
 import io.quorate.cli.tls.TlsMaterial;
+import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.node.NodeConfig;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.raft.TlsManagers;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.statemachine.ship.ShipSeal;
 import io.quorate.statemachine.ship.ShippingConfig;
+import io.quorate.statemachine.tls.Expiry;
 import java.io.IOException;
 import java.net.BindException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +71,10 @@ public final class NodeDaemon implements AutoCloseable {
 
     private void open(ApplicationCatalog applications) throws IOException {
         Optional<TlsMaterial> tls = config.tls().map(TlsMaterial::load);
+        config.tls().ifPresent(files -> {
+            measure("certificate", () -> TlsManagers.certificateExpiry(files));
+            measure("ca", () -> TlsManagers.authorityExpiry(files));
+        });
         Optional<ShipSeal> seal = config.shippingKey().map(ShippingKey::seal);
         if (config.http().isPresent()) {
             WalEndpoint standbys = new WalEndpoint(seal, () -> node.flatMap(QuorateNode::standbys));
@@ -107,6 +118,13 @@ public final class NodeDaemon implements AutoCloseable {
                 "[{}] started, incarnation {}", config.node(), opened.identity().incarnation());
     }
 
+    private void measure(String file, Supplier<Expiry> expiry) {
+        Gauge<Long> seconds =
+                () -> Duration.between(Instant.now(), expiry.get().notAfter()).toSeconds();
+        metrics.register(
+                MetricName.of("quorate_tls_expiry_seconds").with("file", file).toString(), seconds);
+    }
+
     /** Something that takes a port when it is made. */
     private interface Listener<T> {
         T start() throws IOException;
@@ -118,8 +136,14 @@ public final class NodeDaemon implements AutoCloseable {
             return listener.start();
         } catch (IOException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-                boolean taken = cause instanceof BindException
-                        || String.valueOf(cause.getMessage()).contains("Address already in use");
+                String message = String.valueOf(cause.getMessage());
+                if (message.contains("assign requested address")) {
+                    throw new IOException(
+                            "cannot " + purpose + " at " + address + ", which '" + setting
+                                    + "' names: it is not an address of this machine",
+                            e);
+                }
+                boolean taken = cause instanceof BindException || message.contains("Address already in use");
                 if (taken) {
                     throw new PortInUseException(setting, purpose, address, e);
                 }

@@ -270,11 +270,7 @@ class NodeHttpServerTest {
         start(0, Optional.of(TlsMaterial.load(oneSided)));
         TlsMaterial trustOnly = TlsMaterial.load(own);
         TlsFiles other = TestCertificates.make(directory, "other", "EC");
-        TlsMaterial client = new TlsMaterial(
-                TlsMaterial.load(other).chain(),
-                TlsMaterial.load(other).key(),
-                List.copyOf(trustOnly.trusted()),
-                false);
+        TlsMaterial client = new TlsMaterial(TlsMaterial.load(other).keys(), trustOnly.trust(), false);
         assertThat(secureGet(client.context()).statusCode()).isEqualTo(200);
     }
 

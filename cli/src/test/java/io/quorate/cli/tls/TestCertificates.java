@@ -28,12 +28,27 @@ public final class TestCertificates {
     /** The same with more options for keytool, for example another period of validity. */
     public static TlsFiles make(Path directory, String name, String algorithm, List<String> options)
             throws IOException, InterruptedException, GeneralSecurityException {
-        Path store = directory.resolve(name + ".p12");
+        return generate(directory.resolve(name + ".p12"), "own", name, algorithm, options);
+    }
+
+    /** An EC certificate that is signed by one from {@link #make}, and trusts that one. */
+    public static TlsFiles issue(TlsFiles authority, String name, List<String> options)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        Path store = Path.of(authority.certificate().toString().replaceFirst("crt$", "p12"));
+        List<String> signed = new ArrayList<>(List.of("-signer", "own"));
+        signed.addAll(options);
+        TlsFiles issued = generate(store, name, name, "EC", signed);
+        return new TlsFiles(issued.certificate(), issued.privateKey(), authority.certificate(), true);
+    }
+
+    private static TlsFiles generate(Path store, String alias, String name, String algorithm, List<String> options)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        Path directory = store.getParent();
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-genkeypair",
                 "-alias",
-                "own",
+                alias,
                 "-keyalg",
                 algorithm,
                 "-dname",
@@ -59,11 +74,11 @@ public final class TestCertificates {
         Path certificate = pem(
                 directory.resolve(name + ".crt"),
                 "CERTIFICATE",
-                keys.getCertificate("own").getEncoded());
+                keys.getCertificate(alias).getEncoded());
         Path key = pem(
                 directory.resolve(name + ".key"),
                 "PRIVATE KEY",
-                keys.getKey("own", PASSWORD).getEncoded());
+                keys.getKey(alias, PASSWORD).getEncoded());
         return new TlsFiles(certificate, key, certificate, true);
     }
 

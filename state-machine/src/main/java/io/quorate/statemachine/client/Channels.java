@@ -1,12 +1,18 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.tls.FileKeyManager;
+import io.quorate.statemachine.tls.FileTrustManager;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
+import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.util.NettyUtils;
 
 /**
@@ -22,7 +28,28 @@ final class Channels {
 
     Channels(ClientConfig config, EventLoop loop) {
         this.loop = loop;
-        this.tls = config.tls().map(GrpcUtil::buildSslContextForClient);
+        this.tls = config.tls().map(Channels::context);
+    }
+
+    /** Certificates that are given as files follow renewals, as those of a node do. */
+    private static SslContext context(GrpcTlsConfig config) {
+        if (!config.isFileBasedConfig()) {
+            return GrpcUtil.buildSslContextForClient(config);
+        }
+        SslContextBuilder context = GrpcSslContexts.forClient();
+        if (config.getTrustStoreFile() != null) {
+            context.trustManager(new FileTrustManager(config.getTrustStoreFile().toPath()));
+        }
+        if (config.getMtlsEnabled() && config.getPrivateKeyFile() != null) {
+            context.keyManager(new FileKeyManager(
+                    config.getCertChainFile().toPath(),
+                    config.getPrivateKeyFile().toPath()));
+        }
+        try {
+            return context.build();
+        } catch (SSLException e) {
+            throw new IllegalArgumentException("the client's TLS files cannot be used: " + e.getMessage(), e);
+        }
     }
 
     ManagedChannel open(String address) {

@@ -206,6 +206,13 @@ public final class QuorateNode implements AutoCloseable {
                 background, self + "the look after standbys", this::ship, RECONCILE_MILLIS, TimeUnit.MILLISECONDS);
         PeriodicWork.start(
                 background, self + "the look at its standing", this::watch, RECONCILE_MILLIS, TimeUnit.MILLISECONDS);
+        config.tls()
+                .ifPresent(files -> PeriodicWork.start(
+                        background,
+                        self + "the check of its certificates",
+                        new CertificateWatch(config.node(), files),
+                        CertificateWatch.PERIOD_SECONDS,
+                        TimeUnit.SECONDS));
         takeover.ifPresent(work -> work.start(this::shards));
         keeper.start();
     }

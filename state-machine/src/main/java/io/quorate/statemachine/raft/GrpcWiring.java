@@ -1,7 +1,6 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.net.NodeAddress;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -64,11 +63,10 @@ public final class GrpcWiring {
 
     /** Nothing older than TLS 1.3 is spoken: all that connect are of our time. */
     private static SslContext ofServer(TlsFiles files) throws SSLException {
-        SslContextBuilder context = GrpcSslContexts.forServer(
-                        files.certificate().toFile(), files.privateKey().toFile())
+        SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forServer(TlsManagers.keys(files)))
                 .protocols(TlsFiles.PROTOCOL);
         if (files.mutual()) {
-            context.trustManager(files.trusted().toFile()).clientAuth(ClientAuth.REQUIRE);
+            context.trustManager(TlsManagers.trust(files)).clientAuth(ClientAuth.REQUIRE);
         }
         return context.build();
     }
@@ -78,12 +76,7 @@ public final class GrpcWiring {
             throws SSLException {
         Parameters parameters = new Parameters();
         tls.ifPresent(files -> GrpcConfigKeys.TLS.setConf(
-                parameters,
-                new GrpcTlsConfig(
-                        files.privateKey().toFile(),
-                        files.certificate().toFile(),
-                        files.trusted().toFile(),
-                        files.mutual())));
+                parameters, new GrpcTlsConfig(TlsManagers.keys(files), TlsManagers.trust(files), files.mutual())));
         // Ratis makes one of its own from the files, which takes older versions, too
         Optional<SslContext> context = tls.isEmpty() ? Optional.empty() : Optional.of(ofServer(tls.get()));
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
@@ -106,13 +99,12 @@ public final class GrpcWiring {
             return builder.negotiationType(NegotiationType.PLAINTEXT).build();
         }
         TlsFiles files = tls.get();
-        File trusted = files.trusted().toFile();
         try {
-            SslContextBuilder context =
-                    GrpcSslContexts.forClient().trustManager(trusted).protocols(TlsFiles.PROTOCOL);
+            SslContextBuilder context = GrpcSslContexts.forClient()
+                    .trustManager(TlsManagers.trust(files))
+                    .protocols(TlsFiles.PROTOCOL);
             if (files.mutual()) {
-                context.keyManager(
-                        files.certificate().toFile(), files.privateKey().toFile());
+                context.keyManager(TlsManagers.keys(files));
             }
             return builder.sslContext(context.build()).build();
         } catch (SSLException e) {

@@ -4,10 +4,11 @@ import java.nio.file.Path;
 import java.util.Objects;
 
 /**
- * TLS by files in PEM format, for consensus, clients and operators alike.
+ * TLS by files in PEM format, for consensus, clients and operators alike. Renewed files are used for new connections without a restart;
+ * while they are incomplete or do not match, the previous ones stay in use.
  *
  * @param certificate chain of this node
- * @param privateKey its key, PKCS #8
+ * @param privateKey its unencrypted key in PKCS#8, PKCS#1 or SEC1 form: RSA, or EC on P-256 or P-384
  * @param trusted certificates of the authorities whose peers are trusted
  * @param mutual true if clients and peers must show a certificate, too
  */

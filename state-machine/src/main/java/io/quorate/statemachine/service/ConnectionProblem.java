@@ -28,6 +28,13 @@ public record ConnectionProblem(String text, boolean settings) {
             new Sign(
                     "hex dump for first 5 bytes: 15030",
                     "the node speaks TLS: give the client its TLS files (--tls-ca)"),
+            new Sign(
+                    "notafter: ",
+                    "the node's certificate has expired: replace the file that its 'tls.certificate' names"),
+            new Sign("notbefore: ", "the node's certificate is not valid yet: check the clocks of both machines"),
+            new Sign(
+                    "certificate_expired",
+                    "the client's certificate has expired or is not valid yet by the node's clock (--tls-cert)"),
             new Sign("not an ssl/tls record", "the node speaks no TLS: leave the client's TLS files out (--tls-ca)"),
             new Sign(
                     "unable to find valid certification path",
@@ -41,6 +48,9 @@ public record ConnectionProblem(String text, boolean settings) {
                     "the node wants a certificate of the client, signed by whom it trusts (--tls-cert, --tls-key)"),
             new Sign(
                     "bad_certificate",
+                    "the node wants a certificate of the client, signed by whom it trusts (--tls-cert, --tls-key)"),
+            new Sign(
+                    "tlsv1_alert_internal_error", // what a node sends when it does not trust a certificate
                     "the node wants a certificate of the client, signed by whom it trusts (--tls-cert, --tls-key)"),
             new Sign("certificate_unknown", "the node does not trust who signed the client's certificate (--tls-cert)"),
             new Sign("unknown_ca", "the node does not trust who signed the client's certificate (--tls-cert)"));
