@@ -7,13 +7,17 @@ import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.DaemonConfig;
 import io.quorate.cli.node.NodeDaemon;
 import io.quorate.cli.node.PortInUseException;
+import io.quorate.cli.node.StartCheck;
 import io.quorate.cli.process.ParentWatch;
+import io.quorate.cli.yaml.ConfigException;
+import io.quorate.cli.yaml.ConfigProblem;
 import io.quorate.cli.yaml.YamlFile;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -57,9 +61,9 @@ final class NodeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         DaemonConfig config = ConfigFile.read(Converters.readable(spec, "--config", file));
+        StartCheck findings = StartCheck.of(config);
         if (check) {
-            output.print(describe(config), file + " is in order");
-            return ExitCode.OK.status();
+            return report(config, findings);
         }
         LogSetup.tellOfStates();
         if (endWithParent) {
@@ -70,6 +74,8 @@ final class NodeCommand implements Callable<Integer> {
         ApplicationCatalog applications = ApplicationCatalog.of(List.of(KvApplication::new, LogApplication::new));
         try (NodeDaemon daemon = NodeDaemon.start(config, applications)) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitStop(stop, stopped), "stop"));
+            findings.problems().forEach(problem -> output.note("warning: " + problem.message()));
+            findings.warnings().forEach(warning -> output.note("warning: " + warning));
             ObjectNode started = describe(config)
                     .put("incarnation", daemon.node().identity().incarnation().toString())
                     .put("pid", ProcessHandle.current().pid());
@@ -82,6 +88,22 @@ final class NodeCommand implements Callable<Integer> {
         } finally {
             stopped.countDown();
         }
+        return ExitCode.OK.status();
+    }
+
+    private int report(DaemonConfig config, StartCheck findings) throws IOException {
+        List<ConfigProblem> problems = new ArrayList<>();
+        for (StartCheck.Problem problem : findings.problems()) {
+            String setting = problem.setting();
+            problems.add(new ConfigProblem(YamlFile.lineOf(file, setting), "'" + setting + "': " + problem.message()));
+        }
+        if (!problems.isEmpty()) {
+            throw new ConfigException(file.toString(), problems);
+        }
+        ObjectNode result = describe(config);
+        findings.warnings().forEach(result.putArray("warnings")::add);
+        findings.warnings().forEach(warning -> output.note("warning: " + warning));
+        output.print(result, file + " is in order");
         return ExitCode.OK.status();
     }
 

@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -82,6 +83,13 @@ public final class NodeDirectory implements AutoCloseable {
             write(file, fresh);
             return new NodeDirectory(directory, lock, true, fresh);
         }
+        NodeIdentity found = identityOf(directory, node);
+        PlaceFile.check(directory, random);
+        return new NodeDirectory(directory, lock, false, found);
+    }
+
+    private static NodeIdentity identityOf(Path directory, NodeId node) throws IOException {
+        Path file = directory.resolve(NODE);
         NodeIdentity found = NodeFile.decode(Bytes.wrap(Files.readAllBytes(file)), file);
         if (!found.node().equals(node)) {
             throw new DataDirectoryException(
@@ -89,8 +97,33 @@ public final class NodeDirectory implements AutoCloseable {
                     directory + " belongs to node " + found.node() + ", not to " + node
                             + ": give each node a directory of its own, or correct the node's name");
         }
-        PlaceFile.check(directory, random);
-        return new NodeDirectory(directory, lock, false, found);
+        return found;
+    }
+
+    /**
+     * Checks, without changing or locking anything, that a node could create or open its directory. The shards in it are not read.
+     *
+     * @throws DataDirectoryException if {@link #open} would refuse it
+     */
+    public static void check(Path path, NodeId node) {
+        Path directory = path.toAbsolutePath().normalize();
+        Path existing = directory;
+        while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        try {
+            if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+                throw new IOException(existing + " is not a writable directory");
+            }
+            if (Files.exists(directory.resolve(NODE))) {
+                identityOf(directory, node);
+                PlaceFile.refuseCopy(directory);
+            } else if (existing.equals(directory)) {
+                refuseForeignFiles(directory);
+            }
+        } catch (IOException e) {
+            throw unusable(directory, e);
+        }
     }
 
     private static void refuseForeignFiles(Path directory) throws IOException {

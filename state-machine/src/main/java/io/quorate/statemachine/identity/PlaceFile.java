@@ -48,17 +48,10 @@ final class PlaceFile {
         }
     }
 
-    /**
-     * Returns if the directory is where it was when it was in use last.
-     *
-     * @throws DataDirectoryException if it is a copy
-     */
-    static void check(Path directory, RandomGenerator random) throws IOException {
-        Optional<String> said = said(directory);
-        if (!isKnown(directory) || said.equals(Optional.of(ANYWHERE))) {
-            return;
-        }
+    /** Throws {@link DataDirectoryException} if the directory is a copy; changes nothing. */
+    static void refuseCopy(Path directory) throws IOException {
         Path file = directory.resolve(NAME);
+        Optional<String> said = said(directory).filter(text -> isKnown(directory) && !text.equals(ANYWHERE));
         if (said.isPresent() && !said.get().equals(inode(file))) {
             throw new DataDirectoryException(
                     Problem.COPIED,
@@ -70,6 +63,20 @@ final class PlaceFile {
                             + " copied, the file system numbers its files anew: write '" + ANYWHERE
                             + "' in the first line of that file");
         }
+    }
+
+    /**
+     * Returns if the directory is where it was when it was in use last.
+     *
+     * @throws DataDirectoryException if it is a copy
+     */
+    static void check(Path directory, RandomGenerator random) throws IOException {
+        Optional<String> said = said(directory);
+        if (!isKnown(directory) || said.equals(Optional.of(ANYWHERE))) {
+            return;
+        }
+        Path file = directory.resolve(NAME);
+        refuseCopy(directory);
         try {
             write(file, random);
         } catch (IOException e) { // a full disk: what is there still holds

@@ -1,0 +1,91 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.tls.TestCertificates;
+import io.quorate.statemachine.identity.NodeDirectory;
+import io.quorate.topology.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code node --check} refuses what would not start, or could not be reached. */
+class NodeCheckTest {
+    private static final String NODE = "node: n1\nlisten: 127.0.0.1:7001\ndataDirectory: data\n";
+    private static final String TLS = "tls: {certificate: own.crt, key: own.key, ca: own.crt}\n";
+
+    @TempDir
+    private Path directory;
+
+    private CommandRun check(String text) throws IOException {
+        Path file = Files.writeString(directory.resolve("n.yaml"), text);
+        return CommandRun.of("node", "--config", file.toString(), "--check");
+    }
+
+    private void assertRefused(String text, int line, String cause) throws IOException {
+        CommandRun run = check(text);
+        assertThat(run.status()).as(run.toString()).isEqualTo(ExitCode.USAGE.status());
+        assertThat(run.err()).contains("n.yaml:" + line, cause);
+    }
+
+    @Test
+    void aHostNameWithAnUnderscoreIsRefused() throws IOException {
+        assertRefused(NODE + "advertise: app_node_1:7001\n", 4, "underscore");
+        assertThat(CommandRun.of("status", "--server", "app_node_1:7001").err()).contains("underscore");
+    }
+
+    @Test
+    void aDataDirectoryThatCannotBeOpenedIsRefused() throws IOException {
+        Path data = Files.writeString(directory.resolve("data"), "");
+        assertRefused(NODE, 3, "is not a writable directory");
+        assertRefused(NODE.replace(": data", ": data/below"), 3, "is not a writable directory");
+        Files.delete(data);
+        Path foreign = Files.writeString(Files.createDirectory(data).resolve("notes.txt"), "");
+        assertRefused(NODE, 3, "holds notes.txt");
+        Files.delete(foreign);
+        try (NodeDirectory running = NodeDirectory.open(data, new NodeId("n2"), new SecureRandom())) {
+            assertRefused(NODE, 3, running.path() + " belongs to node n2");
+            assertThat(check(NODE.replace("n1", "n2")).status()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void addressesThatCannotBeBoundAreRefused() throws Exception {
+        TestCertificates.make(directory, "own", "EC");
+        assertRefused(NODE + "http: 0.0.0.0:7001\n" + TLS, 4, "overlaps with 'listen'");
+        assertRefused(NODE + "http: 192.0.2.1:7101\n" + TLS, 4, "not an address of this machine");
+    }
+
+    @ParameterizedTest
+    @Tag("integration")
+    @CsvSource({
+        "eku=serverAuth, 127.0.0.1, lacks clientAuth",
+        "eku=clientAuth, 127.0.0.1, lacks serverAuth",
+        "ku=keyAgreement, 127.0.0.1, lacks digitalSignature",
+        "bc=ca:false, 127.0.0.2, is not for 127.0.0.2",
+        "bc=ca:false, localhost, is not for localhost"
+    })
+    void aCertificateThatPeersWouldRefuseIsRefused(String extension, String host, String cause) throws Exception {
+        TestCertificates.make(directory, "own", "EC", List.of("-ext", extension));
+        assertRefused(NODE + TLS + "advertise: " + host + ":7001\n", 4, cause);
+    }
+
+    @Test
+    @Tag("integration")
+    void aCertificateThatExpiresSoonOrHasAnotherIssuerPassesWithAWarning() throws Exception {
+        List<String> options = List.of("-startdate", "-99d", "-validity", "100", "-ext", "san=dns:localhost");
+        TestCertificates.make(directory, "own", "EC", options);
+        TestCertificates.make(directory, "other", "EC");
+        CommandRun run = check(NODE + TLS.replace("ca: own", "ca: other") + "advertise: localhost:7001\n");
+        assertThat(run.status()).as(run.toString()).isZero();
+        assertThat(run.err()).contains("'CN=own' expires at", "will not trust this node's certificate");
+    }
+}
