@@ -1,0 +1,391 @@
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.command.Main;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.io.Directory;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.segment.Durability;
+import io.quorate.wal.segment.LogIdentity;
+import io.quorate.wal.segment.LogLimits;
+import io.quorate.wal.segment.SegmentedLog;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Writes a fixture with the build on the class path; write-data.sh starts it. It fills two clusters, kills their nodes and packs what
+ * is on disk. Then it starts the same build on those files, and records its answers as the checks that later builds must pass.
+ *
+ * <p>Nodes store addresses and the paths of archives, so both are fixed. DataFixture has the same values, and says why these.
+ */
+public final class WriteData {
+    private static final Path ROOT = Path.of("/tmp/quorate-fixture");
+    private static final List<String> NODES = List.of("n1", "n2", "n3", "s1");
+    private static final String PRIMARY = "127.0.0.1:7431,127.0.0.1:7432,127.0.0.1:7433";
+    private static final String SECOND = "127.0.0.1:7434";
+    private static final String A = " --server " + PRIMARY;
+    private static final String B = " --server " + SECOND;
+    private static final String KEY = " --key @/archive.key";
+    private static final String EVENTUAL = " --consistency eventual";
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final List<Process> processes = new ArrayList<>();
+    private final List<String> checks = new ArrayList<>();
+
+    public static void main(String[] args) throws Exception {
+        Path target = Files.createDirectories(Path.of(args[0]));
+        Files.createDirectory(ROOT); // fails while a test or another run uses it
+        WriteData writer = new WriteData();
+        try {
+            writeFiles();
+            writeSegmentedLog();
+            writer.startNodes();
+            writer.fill();
+            writer.killNodes();
+            pack(ROOT.resolveSibling(ROOT.getFileName() + ".zip"));
+            writer.startNodes();
+            writer.recordReads();
+            writer.recordRestores();
+            writer.recordWrites();
+            Files.write(target.resolve("checks.txt"), writer.checks);
+            Files.move(ROOT.resolveSibling(ROOT.getFileName() + ".zip"), target.resolve("data.zip"));
+        } finally {
+            writer.killNodes();
+            try (Stream<Path> files = Files.walk(ROOT)) {
+                files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+            }
+        }
+    }
+
+    private static void writeFiles() throws IOException {
+        Files.writeString(ROOT.resolve("archive.key"), "0123456789abcdef".repeat(4) + "\n");
+        for (int i = 0; i < NODES.size(); i++) {
+            String node = NODES.get(i);
+            Files.writeString(ROOT.resolve(node + ".yaml"), """
+                    node: %1$s
+                    listen: 127.0.0.1:%2$d
+                    dataDirectory: %1$s
+                    memory: 32MiB
+                    preset: many-shards
+                    drain: 1s
+                    checkpoint:
+                      interval: 1h
+                    %3$s""".formatted(node, 7431 + i, node.equals("s1") ? "archiveKey: archive.key\n" : ""));
+        }
+        Files.writeString(ROOT.resolve("topology.yaml"), """
+                nodes: {n1: east/rack-a, n2: east/rack-b, n3: west/rack-a}
+                shards:
+                  accounts: {voters: [n1, n2], witnesses: [n3]}
+                routes:
+                  users: {ranges: [{to: "m", shard: accounts}, {from: "m", shard: orders}]}
+                """);
+        byte[] file = new byte[40_000];
+        new Random(1).nextBytes(file);
+        Files.write(ROOT.resolve("file.bin"), file);
+        for (String round : List.of("first", "second", "new")) {
+            Files.write(
+                    ROOT.resolve(round + ".txt"),
+                    IntStream.range(0, 20).mapToObj(i -> round + " " + i).toList());
+        }
+    }
+
+    /** Sealed segments and an open one, with a checkpoint, and without its first segment. */
+    private static void writeSegmentedLog() throws IOException {
+        try (SegmentedLog log = openSegmentedLog()) {
+            for (int i = 1; i <= 100; i++) {
+                Bytes payload = Bytes.utf8("entry " + i + " " + "x".repeat(i));
+                log.append(LogRecord.sessionless(EntryKind.USER, payload), 1 + i / 40, i * 1000L, Durability.SYNC);
+            }
+            log.checkpoint(new Lsn(60));
+            log.truncateBefore(new Lsn(50));
+        }
+    }
+
+    private static SegmentedLog openSegmentedLog() throws IOException {
+        return SegmentedLog.open(
+                Directory.onDisk(Files.createDirectories(ROOT.resolve("segments"))),
+                new LogIdentity(new ClusterId(new UUID(1, 2)), new ShardId("journal"), Generation.FIRST),
+                new LogLimits(4096, Duration.ofDays(1), Duration.ofSeconds(1)));
+    }
+
+    /** The first round of writes is in the checkpoints, the second only in the Raft logs. */
+    private void fill() throws IOException {
+        await("init" + A, answer -> true);
+        await("init --voters 1" + B, answer -> true);
+        run("shards create orders" + A);
+        run("shards create events --application log" + A);
+        run("topology apply @/topology.yaml --yes" + A);
+        run("shards create secrets --application log --replicas 1" + B);
+        run("standby create orders --replicas 1" + B);
+        run("standby attach orders " + SECOND + A);
+        run("slots create events billing" + A);
+        run("slots create events paused --max-bytes 1000000" + A);
+        writeRound("first");
+        startArchives("1s");
+        run("raid put orders first.bin @/file.bin --redundancy raid5:2+1 --chunk 4KiB" + A);
+        run("raid snapshot orders state --redundancy raid1:2 --chunk 4KiB" + A);
+        run("slots pause events paused" + A);
+        ship("first");
+        for (String archive : List.of("plain", "encrypted" + KEY)) {
+            await("archive list @/archives/" + archive, answer -> answer.findValuesAsText("kind").contains("state"));
+        }
+        run("archive stop orders --yes" + A);
+        run("archive stop secrets --yes" + B);
+        startArchives("24h"); // so that both end with log that follows a state
+        Stream.of("meta", "orders", "events", "accounts").forEach(shard -> run("snapshot take " + shard + A));
+        Stream.of("meta", "orders", "secrets").forEach(shard -> run("snapshot take " + shard + B));
+        writeRound("second");
+        run("raid put orders second.bin @/file.bin --redundancy raid5:2+1 --chunk 8KiB" + A);
+        run("nodes zone n3 west/rack-b" + A);
+        JsonNode tenth = run("log tail events" + A).path("entries").path(9);
+        run("slots confirm events billing " + tenth.path("lsn") + A);
+        ship("second");
+    }
+
+    private static void startArchives(String stateEvery) {
+        run("archive start orders @/archives/plain --flush 1s --compress lz4 --state-every " + stateEvery + A);
+        run("archive start secrets @/archives/encrypted --flush 1s --compress zstd --state-every " + stateEvery + B);
+    }
+
+    private static void writeRound(String round) {
+        try (QuorateClient client = QuorateClient.of(PRIMARY.split(","))) {
+            KvClient kv = KvClient.of(client.shard(new ShardId("orders")));
+            for (int i = 0; i < 15; i++) {
+                kv.put(Bytes.utf8(round + "-" + i), Bytes.utf8("value " + i));
+            }
+            kv.put(Bytes.utf8("overwritten"), Bytes.utf8(round));
+            kv.put(Bytes.utf8(round + "-empty"), Bytes.EMPTY);
+            kv.put(Bytes.wrap(new byte[] {0, -1, (byte) round.length()}), Bytes.wrap(new byte[] {-2, 0, -128}));
+            kv.delete(Bytes.utf8("first-" + round.length()));
+            kv.compareAndSet(Bytes.utf8(round + "-0"), Optional.of(Bytes.utf8("value 0")), Optional.of(Bytes.utf8("swapped")));
+        }
+        run("kv put users alice-" + round + " 1" + A);
+        run("log append events --input @/" + round + ".txt" + A);
+    }
+
+    /** Writes a last entry to both shards, and waits until the standby and the archives have it. */
+    private static void ship(String round) {
+        awaitConfirmed("orders" + A, run("kv put orders shipped " + round + A).path("lsn"));
+        awaitConfirmed("secrets" + B, run("log append secrets --input @/" + round + ".txt" + B).path("lastLsn"));
+    }
+
+    private static void awaitConfirmed(String shard, JsonNode lsn) {
+        await("standby list " + shard, answer -> answer.findValues("confirmed").stream()
+                .allMatch(confirmed -> confirmed.asLong() >= lsn.asLong()));
+    }
+
+    private void recordReads() {
+        section("Every replica opens");
+        poll("status" + A, "-");
+        poll("status" + B, "-");
+        section("The metadata has the nodes, shards, members and routes");
+        check("nodes list" + A);
+        check("shards list" + A, "state", "descriptor", "versions");
+        check("shards list" + B, "state", "descriptor", "versions");
+        check("topology show" + A, "nodes", "shards", "routes");
+        section("The kv shards have every key, value and version");
+        check("kv scan orders" + A);
+        check("kv scan accounts" + A);
+        check("kv get users alice-second" + A);
+        section("The log shards have every entry");
+        check("log tail events" + A, "lsn", "entry");
+        check("log tail secrets" + B, "lsn", "entry");
+        section("The slots keep their positions");
+        check("slots list events" + A, "name", "condition", "confirmed", "maxBytes");
+        check("standby list orders" + A, "name", "condition", "target");
+        check("log tail events --slot billing" + A, "lsn", "entry");
+        section("The standby has the state of its primary");
+        poll("kv scan orders" + EVENTUAL + B);
+        section("The striped files are whole");
+        check("raid status orders" + A, "files");
+        check("raid scrub orders" + A);
+        for (String name : List.of("first.bin", "second.bin")) {
+            check("raid get orders " + name + " --save @/" + name + A, "bytes");
+            checks.add("= @/file.bin @/" + name);
+        }
+        section("The segmented log has every entry");
+        check("wal verify @/segments");
+        check("wal inspect @/segments");
+        check("wal dump @/segments");
+    }
+
+    /** Reads the copies of the archives, since the running nodes add to the originals. */
+    private void recordRestores() {
+        section("The plain archive restores to its end and to an earlier entry");
+        check("archive list @/copies/plain");
+        check("archive verify @/copies/plain");
+        check("restore latest --archive @/copies/plain --nodes n1" + A, "lsn");
+        check("kv scan latest" + A);
+        check("restore earlier --archive @/copies/plain --nodes n2 --to-lsn 20" + A, "lsn");
+        check("kv scan earlier" + A);
+        section("The encrypted archive restores");
+        check("archive list @/copies/encrypted" + KEY);
+        check("archive verify @/copies/encrypted" + KEY);
+        check("restore decrypted --archive @/copies/encrypted --replicas 1" + KEY + B, "lsn");
+        check("log tail decrypted" + B, "lsn", "entry");
+        section("The striped snapshot restores");
+        check("restore snapshot --snapshot orders:state --nodes n3" + A, "lsn");
+        check("kv scan snapshot" + A);
+    }
+
+    private void recordWrites() throws IOException {
+        section("The segmented log takes a new entry");
+        checks.add("+ @/segments");
+        try (SegmentedLog log = openSegmentedLog()) {
+            log.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8("new")), 9, 200_000, Durability.SYNC);
+        }
+        check("wal dump @/segments --from 100");
+        check("wal verify @/segments", "intact", "entries");
+        section("Every replica takes new writes");
+        check("kv put orders new 1 --concern all" + A, "-");
+        check("kv get orders new" + A, "key", "value");
+        check("kv put users alice-new 1" + A, "-");
+        check("kv get accounts alice-new" + A, "key", "value");
+        check("log append events --input @/new.txt" + A, "-");
+        check("log tail events --slot billing" + A, "entry");
+        check("log append secrets --input @/new.txt" + B, "-");
+        check("raid put orders new.bin @/file.bin --redundancy raid5:2+1" + A, "-");
+        check("snapshot take orders" + A, "-");
+        check("snapshot take events" + A, "-");
+        section("The standby and the archives receive the new writes");
+        poll("kv get orders new" + EVENTUAL + B, "key", "value");
+        for (String archive : List.of("plain", "encrypted" + KEY)) {
+            checks.add("~ archive list @/archives/" + archive);
+            checks.add("{\"end\":{\"above\":" + run("archive list @/copies/" + archive).path("end") + "}}");
+        }
+        check("archive verify @/archives/plain", "whole");
+        check("archive verify @/archives/encrypted" + KEY, "whole");
+        section("The standby takes writes after a promotion");
+        check("standby promote orders --yes" + B, "-");
+        check("kv put orders promoted 1" + B, "-");
+        check("kv get orders promoted" + B, "key", "value");
+    }
+
+    private void section(String title) {
+        checks.add("# " + title);
+    }
+
+    /** Records a command that is run once, with the named fields of its answer: all of them if none is named, none for "-". */
+    private void check(String command, String... fields) {
+        checks.add("$ " + command);
+        checks.add(only(Set.of(fields), run(command)).toString());
+    }
+
+    /** Records a command that is repeated until it gives this answer. */
+    private void poll(String command, String... fields) {
+        checks.add("~ " + command);
+        checks.add(only(Set.of(fields), await(command, answer -> true)).toString());
+    }
+
+    /** Removes the other fields, and the objects and arrays in which nothing is left. */
+    private static JsonNode only(Set<String> fields, JsonNode node) {
+        if (fields.isEmpty()) {
+            return node;
+        }
+        if (node instanceof ObjectNode object) {
+            object.properties().removeIf(field -> !fields.contains(field.getKey())
+                    && fields.stream().allMatch(name -> field.getValue().findValue(name) == null));
+            object.properties().stream()
+                    .filter(field -> !fields.contains(field.getKey()))
+                    .forEach(field -> only(fields, field.getValue()));
+        } else {
+            node.forEach(element -> only(fields, element));
+        }
+        return node;
+    }
+
+    private static JsonNode run(String command) {
+        StringWriter out = new StringWriter();
+        String line = command + " --json" + (command.contains("--server") ? " --timeout 60s" : "");
+        int status = Main.commandLine(new PrintWriter(out, true), new PrintWriter(System.err, true))
+                .execute(line.replace("@", ROOT.toString()).split(" "));
+        System.err.println(command);
+        if (status != 0) {
+            throw new IllegalStateException(command + " exited with " + status + ": " + out);
+        }
+        try {
+            return JSON.readTree(out.toString());
+        } catch (IOException e) {
+            throw new IllegalStateException(command + " printed no JSON: " + out, e);
+        }
+    }
+
+    private static JsonNode await(String command, Predicate<JsonNode> done) {
+        IllegalStateException last = null;
+        for (int attempt = 0; attempt < 300; attempt++) {
+            try {
+                JsonNode answer = run(command);
+                if (done.test(answer)) {
+                    return answer;
+                }
+            } catch (IllegalStateException e) {
+                last = e;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+        }
+        throw new IllegalStateException(command + " did not give the expected answer", last);
+    }
+
+    private void startNodes() throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String jar = System.getProperty("java.class.path");
+        for (String node : NODES) {
+            String config = ROOT.resolve(node + ".yaml").toString();
+            processes.add(new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", jar, "node", "--config", config, "--end-with-parent")
+                    .redirectOutput(ProcessBuilder.Redirect.INHERIT)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start());
+        }
+    }
+
+    /** Kills them, since an orderly stop may write a checkpoint and leave nothing to replay. */
+    private void killNodes() {
+        processes.forEach(Process::destroyForcibly);
+        processes.forEach(process -> process.onExit().join());
+        processes.clear();
+    }
+
+    private static void pack(Path zip) throws IOException {
+        try (Stream<Path> files = Files.walk(ROOT.resolve("archives"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, ROOT.resolve("copies").resolve(ROOT.resolve("archives").relativize(file)));
+            }
+        }
+        try (Stream<Path> files = Files.walk(ROOT);
+                ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(zip))) {
+            // LOG is RocksDB's diagnostic output, which describes the machine and is never read.
+            for (Path file : files.skip(1).filter(path -> !path.endsWith("LOG")).sorted().toList()) {
+                boolean directory = Files.isDirectory(file);
+                out.putNextEntry(new ZipEntry(ROOT.relativize(file) + (directory ? "/" : "")));
+                if (!directory) {
+                    Files.copy(file, out);
+                }
+            }
+        }
+    }
+}

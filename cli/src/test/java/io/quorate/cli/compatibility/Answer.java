@@ -1,0 +1,44 @@
+package io.quorate.cli.compatibility;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorate.cli.command.Main;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/** The exit status and the output of a command that ran with {@code --json}. */
+record Answer(int status, String out, String err) {
+    private static final JsonMapper JSON = new JsonMapper();
+
+    /** Runs a command of the build on the class path, in this JVM. */
+    static Answer of(String line, Path directory) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int status = Main.commandLine(new PrintWriter(out, true), new PrintWriter(err, true))
+                .execute(arguments(line, directory));
+        return new Answer(status, out.toString(), err.toString());
+    }
+
+    /** Splits a line at its spaces, replaces {@code @} by the directory, and adds a timeout that suits a busy machine. */
+    static String[] arguments(String line, Path directory) {
+        String timeout = line.contains("--server") && !line.contains("--timeout") ? " --timeout 60s" : "";
+        return Arrays.stream((line + timeout + " --json").split(" +"))
+                .map(word -> word.replace("@", directory.toString()))
+                .toArray(String[]::new);
+    }
+
+    static JsonNode parse(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (JsonProcessingException e) {
+            throw new AssertionError("not JSON: " + text, e);
+        }
+    }
+
+    JsonNode json() {
+        return parse(out);
+    }
+}

@@ -1,0 +1,103 @@
+package io.quorate.cli.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.io.Directory;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.segment.Durability;
+import io.quorate.wal.segment.LogIdentity;
+import io.quorate.wal.segment.LogLimits;
+import io.quorate.wal.segment.SegmentedLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs this build on the data that earlier builds wrote. Each {@code data.zip} comes with a {@code checks.txt}, whose lines are:
+ *
+ * <pre>
+ * # TITLE      what the following checks show
+ * $ COMMAND    must succeed, and its answer must match the JSON on the next line (see {@link JsonMatch})
+ * ~ COMMAND    the same, but it is repeated until it does
+ * = FILE FILE  must have the same content
+ * + DIRECTORY  holds a segmented log, to which an entry is appended
+ * </pre>
+ *
+ * <p>{@code @} stands for the directory of the unpacked data.
+ */
+class StoredDataTest {
+    static List<Path> fixtures() throws IOException {
+        return Baselines.named("data.zip");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("fixtures")
+    void dataOfAnEarlierBuildIsReadInFullAndTakesNewWrites(Path zip) throws IOException {
+        Path checks = zip.resolveSibling("checks.txt");
+        try (DataFixture fixture = new DataFixture()) {
+            fixture.start(zip);
+            Iterator<String> lines = Files.readAllLines(checks).iterator();
+            String title = "";
+            while (lines.hasNext()) {
+                String line = lines.next();
+                String text = line.substring(2);
+                String context = checks + ": " + title + ": " + text;
+                switch (line.charAt(0)) {
+                    case '#' -> title = text;
+                    case '$' -> assertAnswer(context, text, lines.next());
+                    case '~' -> awaitAnswer(context, text, lines.next());
+                    case '=' -> assertSameContent(context, text.split(" "));
+                    case '+' -> append(path(text));
+                    default -> throw new IllegalArgumentException(checks + " has an unknown kind of line: " + line);
+                }
+            }
+        }
+    }
+
+    private static void assertAnswer(String context, String command, String recorded) {
+        Answer answer = Answer.of(command, DataFixture.ROOT);
+        assertThat(answer.status()).as("%s: %s", context, answer).isZero();
+        assertThat(JsonMatch.differences(Answer.parse(recorded), answer.json()))
+                .as("%s", context)
+                .isEmpty();
+    }
+
+    private static void awaitAnswer(String context, String command, String recorded) {
+        await().atMost(Duration.ofSeconds(90))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(250))
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .untilAsserted(() -> assertAnswer(context, command, recorded));
+    }
+
+    private static void assertSameContent(String context, String[] files) {
+        assertThat(path(files[1])).as("%s", context).hasSameBinaryContentAs(path(files[0]));
+    }
+
+    /** No command writes to a segmented log. */
+    private static void append(Path directory) throws IOException {
+        LogIdentity identity = new LogIdentity(new ClusterId(new UUID(1, 2)), new ShardId("journal"), Generation.FIRST);
+        LogLimits limits = new LogLimits(4096, Duration.ofDays(1), Duration.ofSeconds(1));
+        try (SegmentedLog log = SegmentedLog.open(Directory.onDisk(directory), identity, limits)) {
+            assertThat(log.mended()).isEmpty();
+            log.append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8("new")), 9, 200_000, Durability.SYNC);
+        }
+    }
+
+    private static Path path(String text) {
+        return Path.of(text.replace("@", DataFixture.ROOT.toString()));
+    }
+}
