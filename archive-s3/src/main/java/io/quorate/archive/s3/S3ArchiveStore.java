@@ -5,30 +5,28 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.NoSuchFileException;
+import java.time.Duration;
 import java.util.List;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import java.util.function.IntFunction;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** An archive in a bucket, below a prefix. Thread-safe. */
 public final class S3ArchiveStore implements ArchiveStore {
     private static final int PRECONDITION_FAILED = 412;
-    /** Another conditional write of the same name is under way. */
-    private static final int CONFLICT = 409;
+    private static final Duration BASE_UPLOAD_TIMEOUT = Duration.ofSeconds(60);
+    /** The slowest upload that is not taken for a stalled one. */
+    private static final int MIN_BYTES_PER_SECOND = 32 << 10;
 
     private final String bucket;
     private final String prefix;
     private final S3Client client;
+    private final IntFunction<Duration> uploadTimeout;
 
     /**
      * Connects at the first call.
@@ -37,45 +35,47 @@ public final class S3ArchiveStore implements ArchiveStore {
      * @throws IllegalArgumentException if it is no such place
      */
     public S3ArchiveStore(URI place, S3Access access) {
-        if (!"s3".equals(place.getScheme()) || place.getHost() == null) {
+        this(place, access, bytes -> BASE_UPLOAD_TIMEOUT.plusSeconds(bytes / MIN_BYTES_PER_SECOND));
+    }
+
+    /** @param uploadTimeout for all attempts together, by the size in bytes; a socket has no timeout for writes */
+    S3ArchiveStore(URI place, S3Access access, IntFunction<Duration> uploadTimeout) {
+        // A bucket such as backups.2026 is no host name, so URI knows it only as an authority.
+        this.bucket = place.getHost() != null ? place.getHost() : place.getAuthority();
+        if (!"s3".equals(place.getScheme()) || bucket == null || !bucket.matches("[\\w.-]+")) {
             throw new IllegalArgumentException("'" + place + "' is no place such as s3://bucket/prefix");
         }
-        this.bucket = place.getHost();
         String path = place.getPath().replaceAll("^/+|/+$", "");
         this.prefix = path.isEmpty() ? "" : path + "/";
-        S3ClientBuilder builder = S3Client.builder()
-                .region(Region.of(access.region()))
-                // records and objects have checksums of their own, and not every server knows those that come behind a
-                // body
-                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .serviceConfiguration(settings -> settings.chunkedEncodingEnabled(false))
-                .httpClientBuilder(UrlConnectionHttpClient.builder());
-        access.endpoint()
-                .ifPresent(endpoint -> builder.endpointOverride(endpoint).forcePathStyle(true));
-        access.credentials()
-                .ifPresent(who -> builder.credentialsProvider(StaticCredentialsProvider.create(
-                        AwsBasicCredentials.create(who.accessKey(), who.secretKey()))));
-        this.client = builder.build();
+        this.uploadTimeout = uploadTimeout;
+        this.client = S3Clients.create(access);
     }
 
     private IOException failure(String what, SdkException e) {
-        return new IOException(what + " in " + this + ": " + e.getMessage(), e);
+        String code = e instanceof S3Exception s3 && s3.awsErrorDetails().errorCode() != null
+                ? s3.awsErrorDetails().errorCode() + ": "
+                : "";
+        return new IOException(what + " in " + this + ": " + code + e.getMessage(), e);
     }
 
     @Override
     public boolean putIfAbsent(String name, Bytes content) throws IOException {
+        byte[] body = content.toArray();
         try {
             client.putObject(
-                    put -> put.bucket(bucket).key(prefix + name).ifNoneMatch("*"),
-                    RequestBody.fromBytes(content.toArray()));
+                    put -> put.bucket(bucket)
+                            .key(prefix + name)
+                            .ifNoneMatch("*")
+                            .contentMD5(Md5Utils.md5AsBase64(body)) // required by buckets with Object Lock
+                            .overrideConfiguration(call -> call.apiCallTimeout(uploadTimeout.apply(body.length))),
+                    RequestBody.fromBytes(body));
             return true;
-        } catch (S3Exception e) {
-            if (e.statusCode() == PRECONDITION_FAILED || e.statusCode() == CONFLICT) {
-                return false;
-            }
-            throw failure("object " + name + " cannot be written", e);
         } catch (SdkException e) {
+            if (e instanceof S3Exception s3 && s3.statusCode() == PRECONDITION_FAILED) {
+                // A retry finds its own object if an earlier attempt succeeded and only the answer was lost.
+                boolean retried = e.numAttempts() == null || e.numAttempts() > 1;
+                return retried && get(name).equals(content);
+            }
             throw failure("object " + name + " cannot be written", e);
         }
     }

@@ -30,14 +30,16 @@ final class ArchiveOptions {
     @Option(
             names = "--s3-region",
             paramLabel = "NAME",
-            defaultValue = "us-east-1",
             converter = Converters.Text.class,
-            description = "Region of that server. Default: ${DEFAULT-VALUE}")
+            description = "Region of that server. Default: AWS_REGION or that of the AWS profile, else us-east-1.")
     private String s3Region;
 
     /** @throws CommandFailure if there is none */
     Archive open(String place) {
-        S3Access s3 = new S3Access(Optional.ofNullable(s3Endpoint), s3Region, Optional.empty());
+        S3Access s3 = new S3Access(
+                Optional.ofNullable(s3Endpoint),
+                s3Region == null ? S3Access.DEFAULT_REGION : s3Region,
+                Optional.empty());
         try {
             return Archive.find(new ArchivePlaces(Optional.ofNullable(key), s3).open(place))
                     .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "there is no archive at " + place));

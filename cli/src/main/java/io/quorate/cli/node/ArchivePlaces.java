@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public record ArchivePlaces(Optional<Bytes> key, S3Access s3) {
     /** AWS itself, as the environment says. */
-    public static final S3Access AWS = new S3Access(Optional.empty(), "us-east-1", Optional.empty());
+    public static final S3Access AWS = new S3Access(Optional.empty(), S3Access.DEFAULT_REGION, Optional.empty());
 
     /** The archive at a place. */
     public ArchiveStore open(String place) {

@@ -156,8 +156,15 @@ public final class Archive {
 
     /** Removes the objects of a piece or a merge that broke off before its manifest was put. */
     public void abandon() {
-        unnamed.forEach(this::remove);
-        unnamed.clear();
+        boolean interrupted = Thread.interrupted(); // a store may refuse every call of an interrupted thread
+        try {
+            unnamed.forEach(this::remove);
+            unnamed.clear();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** A name that is taken counts only if it is the newest: those of old versions become free again. */
