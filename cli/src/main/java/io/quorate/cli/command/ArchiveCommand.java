@@ -58,7 +58,10 @@ final class ArchiveCommand extends CommandGroup {
                 "",
                 "All nodes of the shard must find a directory under the same path: a network file system. For S3 they take credentials as the"
                         + " AWS tools do, and the rest from 's3' in their configuration. An archive that is there already goes"
-                        + " on, if it is of this shard. How it comes along is shown by 'quorate standby list'."
+                        + " on, if it is of this shard. How it comes along is shown by 'quorate standby list'.",
+                "",
+                "First each voter writes and deletes a small object there. The command is refused if the leader cannot, and warns of"
+                        + " other voters that cannot."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
@@ -68,6 +71,7 @@ final class ArchiveCommand extends CommandGroup {
         @Parameters(
                 index = "1",
                 paramLabel = "PLACE",
+                converter = Converters.Place.class,
                 description = "A directory, or s3://bucket/prefix; without spaces.")
         private String place;
 
@@ -113,6 +117,9 @@ final class ArchiveCommand extends CommandGroup {
                 description = "none, lz4 (quick) or zstd (smaller). Default: ${DEFAULT-VALUE}")
         private Compression compression;
 
+        @Option(names = "--no-check", description = "Start even if the shard's leader cannot write to the place now.")
+        private boolean unchecked;
+
         @Override
         public void run() {
             String target;
@@ -124,7 +131,12 @@ final class ArchiveCommand extends CommandGroup {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
             }
             SlotCommand command = new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false);
-            JsonNode answer = cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), command));
+            JsonNode answer = cluster().admin(output()::progress, admin -> {
+                if (!unchecked) {
+                    admin.checkArchive(shard(), ArchiveOptions.forNodes(place)).forEach(output()::note);
+                }
+                return admin.changeSlot(shard(), command);
+            });
             output().print(
                             Map.of("shard", shard().value(), "place", place, "lsn", answer.path("lsn")),
                             "shard " + shard() + " is archived to " + place);
@@ -170,7 +182,10 @@ final class ArchiveCommand extends CommandGroup {
         @Mixin
         private ArchiveOptions archive;
 
-        @Parameters(paramLabel = "PLACE", description = "Where the archive is: a directory, or s3://bucket/prefix.")
+        @Parameters(
+                paramLabel = "PLACE",
+                converter = Converters.Place.class,
+                description = "Where the archive is: a directory, or s3://bucket/prefix.")
         private String place;
 
         @Override
@@ -221,7 +236,10 @@ final class ArchiveCommand extends CommandGroup {
         @Mixin
         private ArchiveOptions archive;
 
-        @Parameters(paramLabel = "PLACE", description = "Where the archive is: a directory, or s3://bucket/prefix.")
+        @Parameters(
+                paramLabel = "PLACE",
+                converter = Converters.Place.class,
+                description = "Where the archive is: a directory, or s3://bucket/prefix.")
         private String place;
 
         @Override

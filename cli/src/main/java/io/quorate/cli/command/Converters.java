@@ -195,6 +195,24 @@ final class Converters {
         }
     }
 
+    /** Where an archive is: a directory, also as a {@code file:} URL, or {@code s3://bucket/prefix}. */
+    static final class Place implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            if (text.matches("(?i)s3://.*")) {
+                return "s3" + text.substring(2);
+            }
+            Path directory = file(text);
+            if (text.matches("[a-zA-Z][a-zA-Z0-9+]+:/.*") && !Files.exists(directory)) {
+                if (text.startsWith("file:/")) {
+                    return parsed(url -> Path.of(URI.create(url)), text).toString();
+                }
+                throw new TypeConversionException("'" + text + "' is neither a directory nor s3://bucket/prefix");
+            }
+            return directory.equals(Path.of(text)) ? text : directory.toString();
+        }
+    }
+
     /** A file with the key of an archive. */
     static final class ArchiveKeyFile implements ITypeConverter<Bytes> {
         @Override

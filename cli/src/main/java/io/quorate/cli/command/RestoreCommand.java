@@ -50,6 +50,7 @@ final class RestoreCommand extends OnObjects implements Runnable {
     @Option(
             names = "--archive",
             paramLabel = "PLACE",
+            converter = Converters.Place.class,
             description = "Where the archive is: a directory, or s3://bucket/prefix. Default: none, with --snapshot.")
     private String place;
 

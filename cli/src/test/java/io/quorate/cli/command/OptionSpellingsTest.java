@@ -47,6 +47,9 @@ class OptionSpellingsTest {
                 "raid tier s         | --redundancy  | RAID6:4+2                 | raid6:4+2",
                 "raid scrub s        | --max-rate    | 50 MiB/s                  | 50MiB",
                 "restore s           | --to-time     | 2026-12-18 10:59:00 +0100 | 2026-12-18T09:59:00Z",
+                "restore s           | --archive     | S3://b/p                  | s3://b/p",
+                "restore s           | --archive     | file:///mnt/a             | /mnt/a",
+                "restore s           | --archive     | ${QUORATE_NOT_SET:-/mnt}/a | /mnt/a",
                 "restore s           | --to-time     | 2026-12-18 09:59 UTC      | 2026-12-18T09:59:00Z",
             })
     void anotherSpellingGivesTheSameValue(String command, String option, String typed, String plain) {
@@ -62,6 +65,7 @@ class OptionSpellingsTest {
                 "archive start s /a | --keep        | 6M                | minutes or months",
                 "archive start s /a | --max-backlog | 2G                | write GiB",
                 "archive list /a    | --key         | /dev/zero         | larger than the limit",
+                "restore s          | --archive     | gs://b/p          | neither a directory nor s3://",
                 "restore s          | --to-time     | 2026-12-18 09:59  | no time zone",
             })
     void aRefusalNamesItsCause(String command, String option, String typed, String cause) {

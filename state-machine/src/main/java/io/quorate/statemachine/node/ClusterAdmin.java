@@ -252,6 +252,16 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /**
+     * Has each voter of a shard write and delete a small object at the place of an archive.
+     *
+     * @return a warning for each follower that cannot, and for each node that did not check
+     * @throws AdminException {@code REFUSED} if the leader cannot
+     */
+    public List<String> checkArchive(ShardId shard, String place) {
+        return ArchiveChecks.askVoters(calls, shard, place);
+    }
+
+    /**
      * Makes a standby go on by itself: what its primary has and it has not is no part of its log.
      *
      * @return {@code lsn}, the first entry of its own; {@code primary}, how far the primary was when last heard of, if it was

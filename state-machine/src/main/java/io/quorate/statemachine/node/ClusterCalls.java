@@ -40,6 +40,7 @@ final class ClusterCalls implements AutoCloseable {
 
     private static final Set<String> READS = Set.of(
             "hello",
+            ArchiveChecks.OPERATION,
             "status",
             "digest",
             "query",

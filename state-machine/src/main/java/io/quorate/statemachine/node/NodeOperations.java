@@ -121,6 +121,7 @@ final class NodeOperations implements AdminHandler {
         changes.put("shards.touch", arguments -> cluster().touchShard(arguments));
         changes.put("shards.choose", arguments -> PreloadOperations.choose(new MetadataShard(metadata()), arguments));
         changes.put("preload.begin", arguments -> preloads.begin(shardsOfMeant(arguments), arguments));
+        changes.put(ArchiveChecks.OPERATION, arguments -> ArchiveChecks.probe(preloads.archives(), arguments));
         reads.put("preload.look", preloads::look);
         changes.put("preload.seal", arguments -> PreloadOperations.seal(shardsOfMeant(arguments), arguments));
         changes.put("shard.open", this::openShard);

@@ -35,6 +35,10 @@ final class PreloadOperations {
         this.archives = archives;
     }
 
+    Function<String, ArchiveStore> archives() {
+        return archives;
+    }
+
     /**
      * On a member, with {@code {place?, attempt, manifest, lsn, millis}}: what is shipped to this shard is applied from now on, and the member tries to
      * read the archive by itself, if that has a place, instead of an earlier attempt.

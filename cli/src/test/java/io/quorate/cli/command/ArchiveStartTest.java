@@ -1,0 +1,53 @@
+package io.quorate.cli.command;
+
+import static io.quorate.cli.command.CommandRun.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code archive start} has the nodes try the place first. Node n2 lacks the archive's key. */
+@Tag("integration")
+class ArchiveStartTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aPlaceIsRefusedIfTheLeaderCannotWriteThereAndAFollowerThatCannotIsNamed() throws IOException {
+        Path key = Files.writeString(directory.resolve("key"), "00112233445566778899aabbccddeeff\n");
+        Path belowAFile = key.resolve("archive");
+        Path there = directory.resolve("archive");
+        try (LocalNodes nodes = new LocalNodes(directory, 2, "archiveKey: " + key)) {
+            nodes.start(1);
+            nodes.start(2, "");
+            String at = " --server " + nodes.servers(2);
+            run("init" + at);
+            run("shards create orders --nodes n1" + at);
+
+            CommandRun refused = CommandRun.of(("archive start orders " + belowAFile + at).split(" "));
+            assertThat(refused.status()).as("%s", refused).isEqualTo(ExitCode.REFUSED.status());
+            assertThat(refused.err()).contains("cannot write an archive to " + belowAFile, "file already exists");
+            assertThat(run("slots list orders --json" + at).out()).doesNotContain("archive");
+
+            run("archive start orders " + belowAFile + " --no-check" + at);
+            run("archive stop orders --yes" + at);
+
+            assertThat(run("archive start orders " + there + " --flush 1s" + at).err())
+                    .isEmpty();
+            run("kv put orders k v" + at);
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> CommandRun.of("archive", "list", there.toString(), "--key", key.toString())
+                                    .status()
+                            == 0);
+            run("archive stop orders --yes" + at);
+            run("peers add orders " + nodes.address(2) + at);
+            assertThat(run("archive start orders " + there + at).err()).contains("node n2 cannot write", "encrypted");
+        }
+    }
+}
