@@ -111,6 +111,7 @@ class S3EnvironmentTest {
         Path cache = Files.createDirectories(home.resolve(".aws/sso/cache"));
         Files.writeString(cache.resolve(HexFormat.of().formatHex(name) + ".json"), """
                 {"accessToken": "old", "expiresAt": "2020-01-01T00:00:00Z", "refreshToken": "r", "clientId": "c",
+                "startUrl": "http://127.0.0.1/start", "region": "eu-west-1",
                 "clientSecret": "s", "registrationExpiresAt": "2200-01-01T00:00:00Z"}""");
         environment.put("AWS_DEFAULT_REGION", "ap-south-1");
         assertThat(upload("""

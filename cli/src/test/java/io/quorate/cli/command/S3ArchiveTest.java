@@ -44,7 +44,7 @@ class S3ArchiveTest {
 
     /** Where nodes and commands in this JVM find them. */
     private static final Map<String, String> CREDENTIALS =
-            Map.of("aws.accessKeyId", USER, "aws.secretAccessKey", SECRET);
+            Map.of("aws.accessKeyId", USER, "aws.secretAccessKey", SECRET, "aws.region", "us-east-1");
 
     @TempDir
     private static Path directory;
@@ -70,6 +70,8 @@ class S3ArchiveTest {
                         SECRET,
                         "MINIO_BROWSER",
                         "off",
+                        "AWS_EC2_METADATA_DISABLED",
+                        "true",
                         "MINIO_UPDATE",
                         "off"));
         try {
@@ -77,6 +79,7 @@ class S3ArchiveTest {
         } catch (IOException e) {
             throw new IOException("this test needs the server of MinIO on the PATH, as 'minio'", e);
         }
+        System.setProperty("aws.disableEc2Metadata", "true");
         CREDENTIALS.forEach(System::setProperty);
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThatCode(() -> store("any").list(""))
