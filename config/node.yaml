@@ -1,6 +1,6 @@
 # A node of Quorate: all settings. What stands behind a '#' shows the default, or an example where there is none.
 # Check a file with:  quorate node --config FILE --check
-# Paths are relative to this file. Durations are written 500ms, 10s, 5m, 2h; sizes 512B, 64KiB, 8MiB, 2GiB.
+# Paths are relative to this file, and may have ~ and ${NAME}. Durations are written 500ms, 10s, 5m, 2h; sizes 512B, 64KiB, 8MiB, 2GiB.
 
 # Name of the node, unique in the cluster: lower-case letters, digits, dashes.
 node: n1
@@ -29,8 +29,8 @@ http: 127.0.0.1:7101
 # Keep a copy where the archive's readers are: without it nothing can be restored.
 # archiveKey: archive.key
 
-# How archives at s3://bucket/prefix are reached, where it is not AWS in us-east-1. The server must know conditional writes (If-None-Match).
-# Credentials are found as the AWS tools do: environment, profile, role of the machine.
+# How archives at s3://bucket/prefix are reached, where it is not AWS. The server must know conditional writes (If-None-Match).
+# Credentials are found as the AWS tools do: environment, profile, role of the machine. So is the region, or else it is us-east-1.
 # s3:
 #   endpoint: https://s3.example.org
 #   region: us-east-1
