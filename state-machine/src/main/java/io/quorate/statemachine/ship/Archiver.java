@@ -230,6 +230,10 @@ final class Archiver implements Runnable, SlotSender {
                 return gathered.isEmpty() ? Optional.empty() : Optional.of(gathered);
             }
             List<LogEntry> entries = slice.get().entries();
+            if (source.beforeStop(entries).size() < entries.size()) {
+                closed = true; // a resumed slot gets a new archiver
+                break;
+            }
             if (!entries.isEmpty()) {
                 date(archive, entries);
                 Bytes payload = source.encode(0, entries, target.compression());
@@ -327,6 +331,10 @@ final class Archiver implements Runnable, SlotSender {
         Copy[] copy = new Copy[1];
         source.shard().shipping().copyState(random.nextLong(1, Long.MAX_VALUE), RECORD.maxBytes(), part -> {
             copy[0] = part.copy();
+            if (part.number() == 0 && !source.isActiveAt(copy[0].lsn())) {
+                closed = true;
+                return false;
+            }
             try {
                 LogRecord.sessionless(EntryKind.STATE, part.encode(target.compression()))
                         .encoded()

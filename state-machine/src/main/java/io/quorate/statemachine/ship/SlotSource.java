@@ -2,6 +2,7 @@ package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -16,6 +17,7 @@ import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.ShipRequest;
+import io.quorate.wal.slot.Slot;
 import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
 import java.util.List;
@@ -68,6 +70,43 @@ record SlotSource(HostedShard shard, String slot, String target) {
             }
             throw e;
         }
+    }
+
+    /**
+     * The entries before the one that paused, dropped or invalidated the slot; all of them if the slot is active. A sender starts while its
+     * slot is active and reads in order, so it meets that entry before any later one. A replica shows the slot's new condition before it
+     * lets anybody read the entry.
+     */
+    List<LogEntry> beforeStop(List<LogEntry> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            if (commandOf(entries.get(i)).filter(SlotSource::stops).isPresent() && !isActive()) {
+                return entries.subList(0, i);
+            }
+        }
+        return entries;
+    }
+
+    private static boolean stops(SlotCommand command) {
+        return command.operation() == SlotCommand.Operation.PAUSE
+                || command.operation() == SlotCommand.Operation.DROP
+                || command.operation() == SlotCommand.Operation.INVALIDATE;
+    }
+
+    /** Whether a copy of the state that ends with this entry may be sent. Waits until the replica shows what the entry did to the slot. */
+    boolean isActiveAt(Lsn lsn) {
+        read(lsn, ONE, PATIENCE);
+        if (shard.status().applied().compareTo(lsn) < 0) {
+            throw new StandbyLostException("entry " + lsn + " is not applied here yet");
+        }
+        return isActive();
+    }
+
+    private boolean isActive() {
+        return shard.slots().stream()
+                .map(SlotStatus::slot)
+                .anyMatch(now -> now.name().equals(slot)
+                        && now.target().equals(target)
+                        && now.condition() == Slot.Condition.ACTIVE);
     }
 
     /** What is sent of entries. */
@@ -131,12 +170,17 @@ record SlotSource(HostedShard shard, String slot, String target) {
     }
 
     private boolean confirms(LogEntry entry) {
-        if (entry.kind() != EntryKind.SLOT) {
-            return false;
-        }
-        SlotCommand command = SlotCommand.decode(entry.payload());
-        return command.operation() == SlotCommand.Operation.CONFIRM
-                && command.slot().equals(slot);
+        return commandOf(entry)
+                .filter(command -> command.operation() == SlotCommand.Operation.CONFIRM)
+                .isPresent();
+    }
+
+    /** Empty unless the entry changes this slot. */
+    private Optional<SlotCommand> commandOf(LogEntry entry) {
+        return entry.kind() == EntryKind.SLOT
+                ? Optional.of(SlotCommand.decode(entry.payload()))
+                        .filter(command -> command.slot().equals(slot))
+                : Optional.empty();
     }
 
     /** The last entry that is worth a confirmation: for those of slots there would be one for ever. */

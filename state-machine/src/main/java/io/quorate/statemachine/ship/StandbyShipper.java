@@ -221,10 +221,16 @@ final class StandbyShipper implements Runnable, SlotSender {
                 before = 0;
                 continue;
             }
-            List<LogEntry> entries = linger(slice.get().entries(), window);
+            List<LogEntry> read = linger(slice.get().entries(), window);
+            List<LogEntry> entries = source.beforeStop(read);
             if (!entries.isEmpty() || news.hasSomething()) {
                 fit.sent(entries.size());
                 window.send(request(entries, before));
+            }
+            if (entries.size() < read.size()) {
+                window.drain();
+                closed = true; // a resumed slot gets a new sender
+                return;
             }
             if (entries.isEmpty()) {
                 window.drain();
@@ -266,6 +272,10 @@ final class StandbyShipper implements Runnable, SlotSender {
         Lsn[] at = {Lsn.ZERO};
         source.shard().shipping().copyState(random.nextLong(1, Long.MAX_VALUE), STATE_BYTES, part -> {
             at[0] = part.copy().lsn();
+            if (part.number() == 0 && !source.isActiveAt(at[0])) {
+                closed = true;
+                return false;
+            }
             fit.sent(0);
             window.send(request(EntryKind.STATE, part.encode(target.compression())));
             source.checkLeads(epoch);
