@@ -172,7 +172,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         EntrySource source = source(first);
         try {
             while (true) {
-                Optional<LogPage> page = read(source, first);
+                Optional<LogPage> page = read(source, first, place);
                 if (page.isEmpty()) {
                     Optional<ShardDescriptor> again = findAgain();
                     if (again.isPresent()) {
@@ -206,7 +206,8 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     }
 
     /** Empty if it failed for a reason that passes, and somebody waits. */
-    private Optional<LogPage> read(EntrySource source, ShardDescriptor first) throws InterruptedException {
+    private Optional<LogPage> read(EntrySource source, ShardDescriptor first, Optional<SlotPlace> place)
+            throws InterruptedException {
         try {
             LogPage page = source.read(next);
             if (!page.next().equals(next) || System.nanoTime() - comparedNanos >= COMPARE_EACH.toNanos()) {
@@ -216,6 +217,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
                 });
                 comparedNanos = System.nanoTime();
             }
+            place.ifPresent(reader -> reader.requireActive(page));
             if (outage.isOver()) {
                 output().note("log tail: goes on from lsn " + next
                         + leader.map(node -> ", led by " + node).orElse(""));

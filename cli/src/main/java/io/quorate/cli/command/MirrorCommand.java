@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Unlike a standby the other shard takes writes. Nothing is lost or done twice, wherever and whenever this command is started again; a"
                     + " second one of the same name is told to end. Two shards may mirror each other, if each key is written on one side only; what came from one goes no"
-                    + " further, also not to a third. Keys that are written with conditions may skip values, and be ahead of others until it has caught up.",
+                    + " further, also not to a third. A conditional write is copied only if its conditions held.",
             "",
             "Begins with what changes from now on: the shard gets a replication slot, which keeps the log until the other side has it. Where it"
                     + " stands is kept there, under keys that begin with " + KvMirror.POSITIONS + "."
@@ -141,7 +141,8 @@ final class MirrorCommand extends OnOneShard implements Runnable {
                         new KvSource(admin, from, KvClient.of(here.shard(shard()))),
                         KvClient.of(there.shard(target)),
                         name,
-                        new KvFilter(operation.type, Bytes.utf8(prefix)));
+                        new KvFilter(operation.type, Bytes.utf8(prefix)),
+                        warning -> output().note("mirror: " + warning));
                 Subscription subscription = new Subscription(admin, shard(), name, entry -> true, mirror);
                 SameShard.require(admin, from); // as before an outage
                 boolean any;

@@ -1,6 +1,7 @@
 package io.quorate.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.logapp.LogPage;
 import io.quorate.statemachine.subscribe.SameShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -43,6 +44,14 @@ final class SlotPlace {
             }
         }
         throw new CommandFailure(ExitCode.NOT_FOUND, "shard " + shard + " has no slot " + slot);
+    }
+
+    /** Fails if the slot is not active any more. Call it between reading a page and printing it. */
+    void requireActive(LogPage page) {
+        if (!page.entries().isEmpty()) {
+            Lsn last = page.entries().get(page.entries().size() - 1).lsn();
+            cluster.admin(trouble -> {}, admin -> admin.outcomes(shard, slot, last, last));
+        }
     }
 
     /**

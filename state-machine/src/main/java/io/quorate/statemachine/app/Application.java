@@ -44,6 +44,15 @@ public interface Application {
     ApplyResult apply(LogEntry entry, StateTransaction transaction);
 
     /**
+     * Whether an entry with this result took effect. Subscriptions leave out entries that did not. It is not called for a refusal, which
+     * never takes effect. Override it if {@link #apply} reports failures such as a failed condition in an ordinary result. It must be a
+     * function of the result alone.
+     */
+    default boolean tookEffect(ApplyResult result) {
+        return true;
+    }
+
+    /**
      * Answers a query; called by many threads at once.
      *
      * @param view the state at one LSN: entries that are applied meanwhile are not seen

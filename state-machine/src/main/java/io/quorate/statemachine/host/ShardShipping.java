@@ -13,6 +13,7 @@ import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
+import io.quorate.wal.slot.EntryOutcomes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,13 @@ public interface ShardShipping {
 
     /** As {@link io.quorate.wal.log.ReplicatedLog#tail}, with the entries that are the log's own. */
     CompletableFuture<LogSlice> tail(Lsn from, SliceLimits limits, Duration wait);
+
+    /**
+     * Which of the entries from {@code first} to {@code last} had no effect.
+     *
+     * @throws io.quorate.wal.log.ReadUnavailableException if the replica's state cannot be read
+     */
+    EntryOutcomes outcomes(Lsn first, Lsn last);
 
     /** This node's wall time less the shard's cluster time, in milliseconds; where it does not lead, that of the last entry. */
     long clockBehindMillis();

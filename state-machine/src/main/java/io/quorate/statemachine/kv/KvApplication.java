@@ -49,6 +49,12 @@ public final class KvApplication implements Application {
         throw new AssertionError("unhandled: " + command);
     }
 
+    /** {@link KvResult.Done} is encoded as no bytes; any other result of a command reports a condition that did not hold. */
+    @Override
+    public boolean tookEffect(ApplyResult result) {
+        return result.value().isEmpty();
+    }
+
     private static KvResult apply(Transaction command, long version, StateTransaction transaction) {
         List<KvCondition> conditions = command.conditions();
         for (int i = 0; i < conditions.size(); i++) {

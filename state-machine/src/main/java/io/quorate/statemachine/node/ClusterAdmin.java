@@ -14,6 +14,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.EntryOutcomes;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.time.Duration;
@@ -316,6 +317,21 @@ public final class ClusterAdmin implements AutoCloseable {
                 .put("from", from.value())
                 .put("waitMillis", wait.toMillis());
         return TailOperations.read(calls.onLeader(shard, "log.tail", arguments, calls.deadline()));
+    }
+
+    /** Which of the committed entries from {@code first} to {@code last}, both included, had no effect. */
+    public EntryOutcomes outcomes(ShardId shard, Lsn first, Lsn last) {
+        return OutcomeOperations.ask(this, shard, Optional.empty(), first, last);
+    }
+
+    /**
+     * The same for the reader of a slot. If the reader calls this after each read and before it delivers the entries, it delivers nothing
+     * that was committed after the slot was paused.
+     *
+     * @throws AdminException {@code REFUSED} if the slot is paused, invalidated or dropped
+     */
+    public EntryOutcomes outcomes(ShardId shard, String slot, Lsn first, Lsn last) {
+        return OutcomeOperations.ask(this, shard, Optional.of(slot), first, last);
     }
 
     /** Removes a shard with its data and waits until it is gone. */

@@ -96,6 +96,7 @@ final class NodeOperations implements AdminHandler {
         reads.put("snapshot.read", snapshots::read);
         reads.put("snapshot.end", snapshots::end);
         reads.put("log.tail", arguments -> TailOperations.tail(shard(arguments), arguments));
+        reads.put(OutcomeOperations.NAME, arguments -> OutcomeOperations.answer(shard(arguments), arguments));
         reads.put("entry.look", arguments -> EntryOperations.look(shards(), arguments));
         reads.put("skips.list", arguments -> skips().list(arguments));
         reads.put("skips.look", arguments -> skips().look(arguments));

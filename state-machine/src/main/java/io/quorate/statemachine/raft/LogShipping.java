@@ -27,6 +27,7 @@ import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.ship.ShippedState;
+import io.quorate.wal.slot.EntryOutcomes;
 import io.quorate.wal.stripe.UserFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -79,6 +80,11 @@ final class LogShipping implements ShardShipping {
     @Override
     public CompletableFuture<LogSlice> tail(Lsn from, SliceLimits limits, Duration wait) {
         return tailer.tail(from, entry -> true, limits, System.nanoTime() + wait.toNanos());
+    }
+
+    @Override
+    public EntryOutcomes outcomes(Lsn first, Lsn last) {
+        return state.reader().outcomes(first, last);
     }
 
     @Override

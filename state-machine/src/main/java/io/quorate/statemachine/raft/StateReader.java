@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.replica.StoredOutcomes;
 import io.quorate.statemachine.replica.StoredSkips;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
@@ -16,6 +17,7 @@ import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedState;
+import io.quorate.wal.slot.EntryOutcomes;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -115,6 +117,16 @@ final class StateReader {
             return first.compareTo(lastSkipped) > 0
                     ? Set.of()
                     : StoredSkips.between(open.view(Keyspace.SYSTEM), first, last);
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** As {@link StoredOutcomes#between}. */
+    EntryOutcomes outcomes(Lsn first, Lsn last) {
+        StateStore open = enter();
+        try (StateSnapshot snapshot = open.snapshot()) {
+            return StoredOutcomes.between(snapshot.view(Keyspace.SYSTEM), first, last);
         } finally {
             use.exit();
         }

@@ -58,6 +58,7 @@ public final class ReplicaStateMachine {
     private BatchTransaction transaction;
     private Position position;
     private Lsn lastSkipped;
+    private StoredOutcomes entryOutcomes;
 
     /** Continues from the position of the store, for a log that begins with {@link LogVersions#FIRST}. */
     public ReplicaStateMachine(StateStore store, Application application, SessionLimits limits) {
@@ -91,6 +92,7 @@ public final class ReplicaStateMachine {
     private void load() {
         position = store.position();
         lastSkipped = StoredSkips.last(store);
+        entryOutcomes = new StoredOutcomes(store);
         system = StoredSystem.load(store, application, beginning);
         // while a state is being copied its rows may be there in part
         sessions = system.followed().isCopying() ? new WriterSessions(limits) : StoredSessions.load(store, limits);
@@ -252,12 +254,16 @@ public final class ReplicaStateMachine {
         if (sequencer.isSkippedByPrimary(entry.lsn()) || verdicts.isSkipped(entry)) {
             StoredSkips.add(entry, batch);
             lastSkipped = entry.lsn();
+            entryOutcomes.hadNoEffect(entry.lsn());
             return ApplyResult.SKIPPED;
         }
         transaction.savepoint();
         ApplyResult result;
         try {
             result = application.apply(entry, transaction);
+            if (result.refused() || !application.tookEffect(result)) {
+                entryOutcomes.hadNoEffect(entry.lsn());
+            }
         } catch (RuntimeException | Error e) { // of the application
             throw new ApplyFailedException(application.name(), entry, e);
         }
@@ -296,6 +302,7 @@ public final class ReplicaStateMachine {
         }
         StoredSessions.drain(sessions, batch);
         StoredSystem.drain(system, batch);
+        entryOutcomes.drain(position.lsn(), system.slots().need(), batch);
         store.write(batch, position);
         journal.committed(List.copyOf(journaled), position.lsn(), system.need());
         begin();

@@ -116,9 +116,10 @@ public final class StateCopy {
         return keyspace == Keyspace.SYSTEM && key.equals(StoredFollowing.KEY);
     }
 
-    /** What makes sense only where it is: readers' slots and striped objects. */
+    /** What makes sense only where it is: readers' slots, the outcomes that are recorded for them, and striped objects. */
     private static boolean isOfGroup(Keyspace keyspace, Bytes key) {
-        return keyspace == Keyspace.SYSTEM && (key.equals(StoredSlots.KEY) || StoredObjects.isKey(key));
+        return keyspace == Keyspace.SYSTEM
+                && (key.equals(StoredSlots.KEY) || StoredOutcomes.isKey(key) || StoredObjects.isKey(key));
     }
 
     /** Takes the parts of a state, one after the other; false ends it. */

@@ -5,17 +5,41 @@ import io.quorate.statemachine.kv.KvCommand.Write;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.EntryOutcomes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** What an entry of a key-value shard asks for, and what came of it: the log does not say whether its conditions held. Pure. */
+/**
+ * What an entry of a key-value shard asks for, and what came of it. Conditions remain in the command only while its outcome is unknown;
+ * the outcome is then inferred from the versions of the keys that it writes. Pure.
+ */
 record KvChange(long lsn, KvCommand.Transaction command) {
     private static final Bytes POSITION_PREFIX = Bytes.utf8(KvMirror.POSITIONS);
 
     static KvChange of(LogEntry entry) {
         return new KvChange(entry.lsn().value(), KvFilter.transactionOf(entry));
+    }
+
+    boolean isConditional() {
+        return !command.conditions().isEmpty();
+    }
+
+    /** The writes that took place, without conditions, if the outcome is known; otherwise this change. */
+    KvChange resolved(EntryOutcomes outcomes) {
+        Lsn own = new Lsn(lsn);
+        if (!isConditional() || !outcomes.isKnown(own)) {
+            return this;
+        }
+        List<Write> done = outcomes.withoutEffect().contains(own) ? List.of() : command.writes();
+        return new KvChange(lsn, new KvCommand.Transaction(List.of(), done));
+    }
+
+    /** Whether neither a recorded outcome nor the version of a key shows whether the conditions held. */
+    boolean isInDoubt(Function<Bytes, Optional<KvEntry>> now) {
+        return isConditional() && oldest(now) > lsn;
     }
 
     /** Whether a mirror wrote it. */

@@ -4,13 +4,16 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * The filter of a {@link Subscription} to a key-value shard, by operation and key. A transaction passes as a whole if one of its writes does,
- * whether its conditions held or not: the log does not say. Pure.
+ * The filter of a {@link Subscription} to a key-value shard, by operation and key. A transaction passes as a whole if one of its writes does.
+ * If it writes a key several times, only the last write counts. The filter does not evaluate conditions: the subscription leaves out
+ * transactions that failed. Pure.
  *
  * @param operation {@link KvCommand.Put}, {@link KvCommand.Delete}, or {@link KvCommand.Write} for both
  * @param prefix of the key; empty for all
@@ -30,7 +33,7 @@ public record KvFilter(Class<? extends KvCommand.Write> operation, Bytes prefix)
         return operation.isInstance(write) && begins(write.key(), prefix);
     }
 
-    /** A single write is one without conditions. */
+    /** A single write is a transaction without conditions. Only the last write of each key is kept, since no reader sees the others. */
     static KvCommand.Transaction transactionOf(LogEntry entry) {
         KvCommand command;
         try {
@@ -39,8 +42,14 @@ public record KvFilter(Class<? extends KvCommand.Write> operation, Bytes prefix)
             return KvCommand.transaction().build(); // the application refused it
         }
         return command instanceof KvCommand.Transaction transaction
-                ? transaction
+                ? new KvCommand.Transaction(transaction.conditions(), lastOfEachKey(transaction.writes()))
                 : new KvCommand.Transaction(List.of(), List.of((KvCommand.Write) command));
+    }
+
+    private static List<KvCommand.Write> lastOfEachKey(List<KvCommand.Write> writes) {
+        Map<Bytes, KvCommand.Write> last = new LinkedHashMap<>();
+        writes.forEach(write -> last.put(write.key(), write));
+        return List.copyOf(last.values());
     }
 
     static boolean begins(Bytes key, Bytes with) {

@@ -11,6 +11,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.slot.EntryOutcomes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,32 +24,38 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps keys of a key-value shard the same in another one, which has keys of its own besides: what is put under them there is written over with
- * the next change here.
+ * the next change here. The mirror copies what happened: a conditional entry is copied if its conditions held in the source, and is left
+ * out if they did not.
  *
  * <p>Entries are applied in their order, whole and once: in one transaction with the position behind them, which holds only if the position is
  * what it was; so also with two mirrors of one name. There are three exceptions, behind which the keys are the same again once the mirror has
  * caught up, if its filter lets both puts and removals pass:
  *
  * <ul>
- *   <li>The log does not say whether conditions held. If <em>all</em> keys that an entry with conditions writes are absent or written over by
- *       the time it is read, nothing else does. Then a key that it puts gets its present value, unless a mirror wrote that, and a key that it removes is
- *       removed if it is absent. These keys are ahead of the others, are not of one moment, and may go back with the entries in between.
+ *   <li>Earlier builds do not record whether conditions held. If such a build applied a conditional entry, and <em>all</em> keys that
+ *       the entry writes are absent or overwritten by the time it is read, the mirror warns. Then a key that the entry puts gets its present
+ *       value, unless a mirror wrote that, and a key that it removes is removed if it is absent. These keys are ahead of the others, are not
+ *       of one moment, and may go back with the entries in between.
  *   <li>An entry that writes more than 200 KiB comes in parts, which are written again behind a crash between them.
  *   <li>A put that is too large for the other shard stops the mirror until its key is written over or removed, and is then left out.
  * </ul>
  *
  * <p>Two shards may mirror each other: an entry that a mirror wrote is known by the position in it, and goes no further, also not to a third shard.
- * Let each side write keys of its own. A key that is written on both sides may end up different; by the first exception a removal counts for that
- * even if its conditions failed, where the key is absent on its side.
+ * Let each side write keys of its own. A key that is written on both sides may end up different.
  */
 public final class KvMirror implements Subscriber {
     /** Keys of positions begin with it; nobody else's should. */
     public static final String POSITIONS = ".quorate/subscriptions/";
+
+    private static final Logger log = LoggerFactory.getLogger(KvMirror.class);
 
     /** Of one transaction, so that it fits with the smallest limits. */
     private static final int MOST_BYTES = 200 << 10;
@@ -63,6 +70,7 @@ public final class KvMirror implements Subscriber {
     private final KvClient to;
     private final KvFilter filter;
     private final Bytes positionKey;
+    private final Consumer<String> warnings;
     private Optional<Bytes> position;
     private int passed;
 
@@ -73,6 +81,12 @@ public final class KvMirror implements Subscriber {
      * @throws IllegalStateException if a mirror of that name followed another shard
      */
     public KvMirror(KvSource from, KvClient to, String name, KvFilter filter) {
+        this(from, to, name, filter, warning -> log.warn("[{}] {}", name, warning));
+    }
+
+    /** The same with a receiver for warnings, which otherwise go to the log. */
+    public KvMirror(KvSource from, KvClient to, String name, KvFilter filter, Consumer<String> warnings) {
+        this.warnings = warnings;
         this.from = from;
         this.source = from.shard().groupId();
         this.to = to;
@@ -121,11 +135,37 @@ public final class KvMirror implements Subscriber {
         return changes;
     }
 
+    private List<KvChange> resolved(List<KvChange> changes, Lsn upTo) {
+        Optional<KvChange> first =
+                changes.stream().filter(KvChange::isConditional).findFirst();
+        if (first.isEmpty()) {
+            return changes;
+        }
+        EntryOutcomes outcomes = from.cluster()
+                .outcomes(from.shard().shard(), new Lsn(first.get().lsn()), upTo);
+        SameShard.require(from.cluster(), from.shard());
+        return changes.stream().map(change -> change.resolved(outcomes)).toList();
+    }
+
+    private void warnOfDoubts(List<KvChange> changes, Function<Bytes, Optional<KvEntry>> now) {
+        List<Long> lsns = changes.stream()
+                .filter(change -> change.isInDoubt(now))
+                .map(KvChange::lsn)
+                .toList();
+        if (!lsns.isEmpty()) {
+            warnings.accept("the source has no record of whether the conditions of the entries " + lsns
+                    + " held, as when an earlier build applied them; their keys are copied as they are now."
+                    + " Compare these keys in the two shards");
+        }
+    }
+
     @Override
     public void take(List<LogEntry> entries, Lsn upTo) {
         List<KvChange> changes = changes(entries);
-        if (passed >= MOST_PASSED) { // else two mirrors would tell each other of their positions for ever
-            write(changes, upTo);
+        // Entries without effect never come here, but the slot must still let them go.
+        boolean isFarAhead = upTo.value() - position().value() >= MOST_PASSED;
+        if (passed >= MOST_PASSED || isFarAhead) { // else two mirrors would tell each other of their positions for ever
+            write(resolved(changes, upTo), upTo);
             passed = 0;
         }
     }
@@ -134,6 +174,7 @@ public final class KvMirror implements Subscriber {
         KvClient current = from.keys().withConsistency(new ReadConsistency.Session(upTo));
         Map<Bytes, CompletableFuture<Optional<KvEntry>>> now = new HashMap<>();
         changes.forEach(change -> change.witnesses().forEach(key -> now.computeIfAbsent(key, current::getAsync)));
+        warnOfDoubts(changes, key -> now.get(key).join());
         Set<Long> own =
                 from.writtenByUsers(versionsWanted(changes, key -> now.get(key).join()));
         Map<Bytes, Write> next = new LinkedHashMap<>();
@@ -160,7 +201,7 @@ public final class KvMirror implements Subscriber {
 
     private static SortedSet<Long> versionsWanted(List<KvChange> changes, Function<Bytes, Optional<KvEntry>> now) {
         return changes.stream()
-                .filter(change -> change.oldest(now) > change.lsn())
+                .filter(change -> change.isInDoubt(now))
                 .flatMap(change -> change.witnesses().stream())
                 .flatMap(key -> now.apply(key).stream())
                 .map(KvEntry::version)

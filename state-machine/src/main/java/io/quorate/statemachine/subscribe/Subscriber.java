@@ -17,7 +17,7 @@ public interface Subscriber {
     /**
      * Takes entries that follow those before. Where this throws they come again.
      *
-     * @param entries that the filter let pass, in order; perhaps none
+     * @param entries that took effect and that the filter let pass, in order; perhaps none
      * @param upTo the position behind them, to be stored together with what they bring
      */
     void take(List<LogEntry> entries, Lsn upTo);

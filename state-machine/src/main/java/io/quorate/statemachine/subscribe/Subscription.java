@@ -9,9 +9,14 @@ import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.Predicate;
 
-/** Reads a shard's log from a replication slot on, for one {@link Subscriber}. Blocking; not thread-safe. */
+/**
+ * Reads a shard's log from a replication slot on, for one {@link Subscriber}. It leaves out entries that had no effect: those that were
+ * skipped or refused, and those whose conditions did not hold (see {@link io.quorate.statemachine.app.Application#tookEffect}). If an
+ * earlier build applied an entry, its outcome is not known, and it is delivered unless it was skipped. Blocking; not thread-safe.
+ */
 public final class Subscription {
     private static final Duration WAIT = Duration.ofSeconds(1);
     private static final Duration CONFIRM_EACH = Duration.ofSeconds(1);
@@ -80,7 +85,8 @@ public final class Subscription {
      * Delivers what comes next; waits for about a second where nothing does.
      *
      * @return whether there was anything, wanted or not
-     * @throws io.quorate.statemachine.service.AdminException {@code UNKNOWN_SHARD} if the shard was removed
+     * @throws io.quorate.statemachine.service.AdminException {@code UNKNOWN_SHARD} if the shard was removed; {@code REFUSED} if
+     *     the slot is paused, invalidated or dropped. Nothing was delivered then, and the call may be repeated once the slot is resumed
      */
     public boolean deliver() {
         LogSlice slice = publisher.tail(shard, new Lsn(next), WAIT);
@@ -88,7 +94,14 @@ public final class Subscription {
         boolean any = slice.next().value() > next;
         if (any) {
             Lsn upTo = new Lsn(slice.next().value() - 1);
-            subscriber.take(slice.entries().stream().filter(filter).toList(), upTo);
+            Set<Lsn> withoutEffect =
+                    publisher.outcomes(shard, slot, new Lsn(next), upTo).withoutEffect();
+            subscriber.take(
+                    slice.entries().stream()
+                            .filter(entry -> !withoutEffect.contains(entry.lsn()))
+                            .filter(filter)
+                            .toList(),
+                    upTo);
             news = slice.entries().isEmpty() ? news : upTo.value();
             next = slice.next().value();
         }

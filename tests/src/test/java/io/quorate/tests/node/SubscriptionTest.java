@@ -187,7 +187,7 @@ class SubscriptionTest {
 
         assertThat(List.of("plain", "hot", "cold", "counter"))
                 .map(key -> b.get(key).value().utf8())
-                .containsExactly("1", "1", "1", "2");
+                .containsExactly("1", "1", "1", "1");
         assertThat(b.get("right").version()).as("together, and once").isEqualTo(left);
     }
 

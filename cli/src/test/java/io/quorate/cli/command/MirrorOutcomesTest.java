@@ -1,0 +1,241 @@
+package io.quorate.cli.command;
+
+import static io.quorate.cli.command.CommandRun.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.subscribe.KvFilter;
+import io.quorate.statemachine.subscribe.KvMirror;
+import io.quorate.statemachine.subscribe.KvSource;
+import io.quorate.statemachine.subscribe.Subscription;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogSlice;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.slot.SlotCommand;
+import java.io.FilterWriter;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Readers of a slot get what happened, and nothing after a pause. The tests share one node; each has its own slot and keys. */
+@Tag("integration")
+class MirrorOutcomesTest {
+    private static final ShardId SOURCE = new ShardId("source");
+
+    @TempDir
+    private static Path directory;
+
+    private static LocalNodes nodes;
+    private static String at;
+
+    @BeforeAll
+    static void start() throws IOException {
+        nodes = new LocalNodes(directory, 1, "");
+        nodes.start(1);
+        at = " --server " + nodes.address(1);
+        run("init" + at);
+        run("shards create source --replicas 1" + at);
+        run("shards create target --replicas 1" + at);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        nodes.close();
+    }
+
+    private static void mirror(String name, String operation) {
+        CommandRun run = run("mirror source " + nodes.address(1) + " --into target --once --name " + name + " --prefix "
+                + name + "/ --operation " + operation + at);
+        assertThat(run.err()).doesNotContain("no record");
+    }
+
+    private static Optional<String> target(String key) {
+        CommandRun get = CommandRun.of(("kv get target " + key + at).split(" "));
+        assertThat(get.status()).isIn(ExitCode.OK.status(), ExitCode.NOT_FOUND.status());
+        return get.status() == 0 ? Optional.of(get.out().strip()) : Optional.empty();
+    }
+
+    private static HostedShard source() {
+        return nodes.replicas("source").get(0);
+    }
+
+    private static Lsn append(Bytes payload) {
+        LogRecord record = LogRecord.sessionless(EntryKind.USER, payload);
+        return ((Committed) source().append(record, WriteConcern.MAJORITY, TwoClusters.PATIENCE)
+                        .join())
+                .lsn();
+    }
+
+    /** A null value stands for an absent key. */
+    private static Lsn cas(String key, String expected, String update) {
+        return append(KvCommand.compareAndSet(
+                        Bytes.utf8(key),
+                        Optional.ofNullable(expected).map(Bytes::utf8),
+                        Optional.ofNullable(update).map(Bytes::utf8))
+                .encode());
+    }
+
+    @Test
+    void aRemovalWhoseConditionFailedRemovesNothingEvenAfterARestart() throws IOException {
+        mirror("all", "all");
+        run("kv put target all/own kept" + at);
+        cas("all/own", "x", null);
+        cas("all/gone", null, "1");
+        cas("all/gone", "1", null);
+        cas("all/set", null, "1");
+        cas("all/set", "x", "2");
+        source().checkpoint(TwoClusters.PATIENCE).join();
+        nodes.stopAll();
+        nodes.start(1);
+
+        mirror("all", "all");
+
+        assertThat(target("all/own")).contains("kept");
+        assertThat(target("all/gone")).isEmpty();
+        assertThat(target("all/set")).contains("1");
+    }
+
+    @Test
+    void aMirrorOfPutsKeepsAConditionalPutWhoseKeyWasRemovedSince() {
+        mirror("puts", "put");
+        cas("puts/k", null, "1");
+        cas("puts/k", "x", "2");
+        cas("puts/k", "1", null);
+        Bytes unseen = Bytes.utf8("puts/unseen");
+        append(KvCommand.transaction()
+                .put(unseen, unseen)
+                .delete(unseen)
+                .build()
+                .encode());
+
+        mirror("puts", "put");
+
+        assertThat(target("puts/k")).contains("1");
+        assertThat(target("puts/unseen")).isEmpty();
+    }
+
+    @Test
+    void aMirrorOfRemovalsKeepsAConditionalRemovalWhoseKeyWasPutSince() {
+        mirror("removals", "delete");
+        run("kv put target removals/k old" + at);
+        run("kv put target removals/replaced kept" + at);
+        cas("removals/k", null, "1");
+        cas("removals/k", "1", null);
+        cas("removals/k", null, "2");
+        Bytes replaced = Bytes.utf8("removals/replaced");
+        append(KvCommand.transaction()
+                .delete(replaced)
+                .put(replaced, replaced)
+                .build()
+                .encode());
+
+        mirror("removals", "delete");
+
+        assertThat(target("removals/k")).isEmpty();
+        assertThat(target("removals/replaced")).contains("kept");
+    }
+
+    @Test
+    void aMirrorWarnsOfAnEntryWhoseOutcomeIsNotRecorded() {
+        Lsn released = cas("unknown/k", "x", null);
+        List<String> warnings = new ArrayList<>();
+        try (ClusterAdmin admin = ClusterAdmin.of(nodes.address(1));
+                QuorateClient client = QuorateClient.of(nodes.address(1))) {
+            for (SlotStatus status : source().slots()) {
+                admin.changeSlot(
+                        SOURCE,
+                        SlotCommand.of(SlotCommand.Operation.DROP, status.slot().name()));
+            }
+            KvMirror mirror = new KvMirror(
+                    new KvSource(admin, admin.find(SOURCE), KvClient.of(client.shard(SOURCE))),
+                    KvClient.of(client.shard(new ShardId("target"))),
+                    "unknown",
+                    new KvFilter(KvCommand.Write.class, Bytes.utf8("unknown/")),
+                    warnings::add);
+            LogSlice slice = admin.tail(SOURCE, released, Duration.ZERO);
+
+            mirror.take(slice.entries(), released);
+        }
+
+        assertThat(warnings).singleElement().asString().contains("no record", "[" + released + "]");
+    }
+
+    @Test
+    void aSubscriberGetsNoFailedOrRefusedEntryAndNothingAfterAPause() {
+        run("slots create source subscriber" + at);
+        try (ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
+            List<Lsn> given = new ArrayList<>();
+            Subscription subscription = new Subscription(
+                    admin,
+                    SOURCE,
+                    "subscriber",
+                    entry -> true,
+                    (entries, upTo) -> entries.forEach(entry -> given.add(entry.lsn())));
+            cas("subscriber/k", "x", "failed");
+            append(Bytes.utf8("not a command"));
+            Lsn done = cas("subscriber/k", null, "1");
+            subscription.deliver();
+            assertThat(given).containsExactly(done);
+
+            run("slots pause source subscriber" + at);
+            Lsn later = cas("subscriber/k", "1", "2");
+            assertThatThrownBy(subscription::deliver).hasMessageContaining("slot subscriber is paused");
+            assertThat(given).containsExactly(done);
+
+            run("slots resume source subscriber" + at);
+            subscription.deliver();
+            assertThat(given).containsExactly(done, later);
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void logTailPrintsNothingThatIsCommittedAfterAPause() {
+        run("slots create source tail" + at);
+        cas("tail/early", null, "1");
+        StringWriter out = new StringWriter();
+        Writer pausing = new FilterWriter(out) {
+            private boolean printed;
+
+            @Override
+            public void write(String text, int offset, int length) throws IOException {
+                super.write(text, offset, length);
+                if (!printed && text.contains("\"lsn\"")) {
+                    printed = true;
+                    run("slots pause source tail" + at);
+                    cas("tail/late", null, "1");
+                }
+            }
+        };
+        StringWriter err = new StringWriter();
+
+        int status = Main.commandLine(new PrintWriter(pausing, true), new PrintWriter(err, true))
+                .execute(("log tail source --slot tail --follow --json --timeout 60s" + at).split(" "));
+
+        assertThat(out.toString()).containsOnlyOnce("\"lsn\"").contains("slot tail is paused");
+        assertThat(status).isEqualTo(ExitCode.REFUSED.status());
+    }
+}
