@@ -294,6 +294,11 @@ final class StandbyCommand extends CommandGroup {
             } else {
                 text += ". How far the primary was is not known here: all that it had behind that entry is lost";
             }
+            if (answer.path("diverged").asBoolean()) {
+                text +=
+                        ". The primary's log differs from this one before that entry, too: 'quorate standby rejoin' in its cluster"
+                                + " saves what only it has";
+            }
             output().print(answer, text);
         }
     }

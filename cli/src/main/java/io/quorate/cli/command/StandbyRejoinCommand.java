@@ -1,6 +1,7 @@
 package io.quorate.cli.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.io.DurableFiles;
@@ -30,6 +31,9 @@ import picocli.CommandLine.Option;
             "",
             "Saves these entries to a file first, a JSON object a line, and says how many there are: they were acknowledged, perhaps, and are"
                     + " lost to the shard. Then removes the shard and creates it again as a standby. Attach it to its new primary.",
+            "",
+            "The two logs are compared to find these entries: a primary that was restored from a backup has some from before the"
+                    + " promotion. If the logs cannot be compared, all entries that the standby did not confirm are saved.",
             "",
             "A former primary without such entries, and without striped files, needs none of this: attach it."
         },
@@ -66,15 +70,18 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
                                     ? "a standby: attach it to its primary"
                                     : "a primary"));
         }
-        long fork = leader.path("fork").asLong();
+        LogFork found = cluster().admin(output()::progress, admin -> admin.findFork(shard()));
+        long fork = found.common().value();
         List<String> files = filesToDrop();
         if (last <= fork && files.isEmpty()) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
                     "shard " + shard() + " has nothing that its successor lacks: attach it there, and it follows");
         }
+        explain(found, Math.min(last, leader.path("fork").asLong()));
         Confirmation.of(output()).require(confirmed, "shard " + shard() + " is made anew as a standby");
         long saved = save(new Lsn(fork + 1), last);
+        requireUnchanged(last);
         output().progress(Amount.entries(saved) + " saved to " + file);
         List<NodeId> nodes = new ArrayList<>();
         for (JsonNode peer : leader.path("peers")) {
@@ -91,9 +98,42 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
             return admin.createStandby(shard(), application, nodes, nodes.size());
         });
         output().print(
-                        Map.of("shard", shard().value(), "fork", fork, "saved", saved, "file", file.toString()),
+                        Map.of(
+                                "shard",
+                                shard().value(),
+                                "fork",
+                                fork,
+                                "exact",
+                                found.doubt().isEmpty(),
+                                "saved",
+                                saved,
+                                "file",
+                                file.toString()),
                         "shard " + shard() + " is a standby that waits for its primary; " + Amount.entries(saved)
                                 + " behind entry " + fork + " are in " + file);
+    }
+
+    /** @param expected where the fork is unless the shard was restored from a backup */
+    private void explain(LogFork found, long expected) {
+        if (found.doubt().isPresent()) {
+            output().note("the logs cannot be compared after entry " + found.common() + " ("
+                    + found.doubt().get()
+                    + "): all later entries are saved, and the successor may have those up to entry "
+                    + expected + ", too");
+        } else if (found.common().value() < expected) {
+            output().note("the logs differ after entry " + found.common()
+                    + ", which is before the promotion, as when this shard was restored from a backup");
+        }
+    }
+
+    /** The shard may have been promoted while the operator was asked, or while its entries were saved. */
+    private void requireUnchanged(long last) {
+        JsonNode now = cluster().admin(output()::progress, admin -> admin.leader(shard()));
+        if (!now.path("standby").asBoolean() || now.path("appliedLsn").asLong() > last) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "shard " + shard() + " took entries while " + file + " was written; nothing was changed");
+        }
     }
 
     /** Refuses with all names: no other command lists those of a standby. */
@@ -115,6 +155,8 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
     /** Durably, before anything is removed. */
     private long save(Lsn from, long last) {
         long saved = 0;
+        // Fails before the file is created if the log no longer reaches back to the fork.
+        cluster().admin(trouble -> {}, admin -> admin.tail(shard(), from, Duration.ZERO));
         try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             Lsn next = from;
             while (next.value() <= last) {

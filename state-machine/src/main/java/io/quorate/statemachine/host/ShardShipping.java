@@ -36,6 +36,9 @@ public interface ShardShipping {
      */
     EntryOutcomes outcomes(Lsn first, Lsn last);
 
+    /** The {@link LogEntry#checksum} of an entry; 0 if this replica has not applied it, or no longer knows it. Fails as {@link #tail} does. */
+    CompletableFuture<Integer> checksum(Lsn lsn);
+
     /** This node's wall time less the shard's cluster time, in milliseconds; where it does not lead, that of the last entry. */
     long clockBehindMillis();
 
@@ -65,7 +68,7 @@ public interface ShardShipping {
 
     /**
      * Takes what the primary sent, on the standby's leader: in the order of the calls, and all or nothing. A record without entries asks
-     * how far the standby is.
+     * how far the standby is. A {@link ShippedEntries#checksumQuery} is also answered if this is no standby.
      *
      * @param request for this shard
      */

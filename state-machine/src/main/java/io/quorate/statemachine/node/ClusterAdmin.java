@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
@@ -284,6 +285,15 @@ public final class ClusterAdmin implements AutoCloseable {
     /** Makes a standby of a shard: it takes no more appends, and its own standby gets the rest. Answers with its last {@code lsn}. */
     public JsonNode demoteShard(ShardId shard) {
         return calls.onLeader(shard, "shard.demote", ClusterCalls.none().put("shard", shard.value()), calls.deadline());
+    }
+
+    /**
+     * Compares the log of a former primary with that of the standby that took its place; changes nothing.
+     *
+     * @throws AdminException {@code REFUSED} if the shard knows of no such standby
+     */
+    public LogFork findFork(ShardId shard) {
+        return ForkOperations.ask(this, shard);
     }
 
     /**

@@ -13,6 +13,7 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
+import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
@@ -68,7 +69,8 @@ final class NodeOperations implements AdminHandler {
     private final Map<String, Function<JsonNode, JsonNode>> reads = new TreeMap<>();
     private final Map<String, Function<JsonNode, JsonNode>> changes = new TreeMap<>();
 
-    NodeOperations(LocalNode node, ApplicationCatalog applications, PreloadOperations preloads) {
+    NodeOperations(
+            LocalNode node, ApplicationCatalog applications, PreloadOperations preloads, StandbyShippers shippers) {
         this.node = node;
         this.applications = applications;
         reads.put("hello", arguments -> hello());
@@ -91,6 +93,7 @@ final class NodeOperations implements AdminHandler {
                 arguments -> StandbyOperations.promote(shard(arguments), arguments, timeout(arguments)));
         changes.put(
                 "shard.demote", arguments -> StandbyOperations.demote(shard(arguments), arguments, timeout(arguments)));
+        reads.put(ForkOperations.NAME, arguments -> ForkOperations.answer(shard(arguments), shippers));
         SnapshotOperations snapshots = new SnapshotOperations();
         reads.put("snapshot.begin", arguments -> snapshots.begin(shard(arguments), timeout(arguments)));
         reads.put("snapshot.read", snapshots::read);

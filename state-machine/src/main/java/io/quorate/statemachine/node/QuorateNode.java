@@ -152,14 +152,15 @@ public final class QuorateNode implements AutoCloseable {
         this.chunkNodes = new GrpcChunkNodes(
                 () -> identity().cluster().orElseThrow(), new ChunkHosts(config.address(), config.tls()), config.tls());
         this.keeper = new StripeKeeper(chunkNodes, this::shards, this::sweepChunks);
+        this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom());
         this.operations = new NodeOperations(
                 new Self(),
                 config.applications(),
-                new PreloadOperations(config.shipping().archives()));
+                new PreloadOperations(config.shipping().archives()),
+                shippers);
         this.nodes = new AdminClient(config.tls());
         this.reconciler = new ShardReconciler(nodes);
         this.standing = new StandingWatch(identity().peer(), config.address(), run, config.tls(), System::nanoTime);
-        this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom());
         this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
         this.background =
                 Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(config.node() + "-reconciler"));

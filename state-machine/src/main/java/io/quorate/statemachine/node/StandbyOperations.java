@@ -25,12 +25,13 @@ final class StandbyOperations {
     static JsonNode promote(HostedShard shard, JsonNode arguments, Duration timeout) {
         VersionOperations.checkLeads(shard);
         Optional<PrimaryNews> primary = shard.shipping().primary();
+        boolean diverged = shard.shipping().standing().diverged();
         long lsn = VersionOperations.committed(
                 shard.shipping()
                         .promote(arguments.path("besides").asBoolean(), timeout)
                         .join(),
                 "the standby was promoted");
-        ObjectNode answer = write(shard).put("lsn", lsn);
+        ObjectNode answer = write(shard).put("lsn", lsn).put("diverged", diverged);
         primary.ifPresent(news -> answer.put("primary", news.lsn().value())
                 .put("heardMillis", news.age().toMillis()));
         return answer;

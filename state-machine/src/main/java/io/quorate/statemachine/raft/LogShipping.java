@@ -15,6 +15,7 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;
+import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.SliceLimits;
@@ -88,6 +89,26 @@ final class LogShipping implements ShardShipping {
     }
 
     @Override
+    public CompletableFuture<Integer> checksum(Lsn lsn) {
+        if (lsn.value() < 1 || lsn.value() > state.appliedLsn().value()) {
+            return CompletableFuture.completedFuture(0);
+        }
+        return tail(lsn, new SliceLimits(1, 1), Duration.ZERO)
+                .thenApply(slice -> slice.entries().stream()
+                        .findFirst()
+                        .map(LogEntry::checksum)
+                        .orElseGet(() -> storedChecksum(lsn)))
+                .exceptionallyCompose(failure -> failure.getCause() instanceof LogTruncatedException
+                        ? CompletableFuture.completedFuture(storedChecksum(lsn))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private int storedChecksum(Lsn lsn) {
+        StateFacts.Followed followed = state.facts().followed();
+        return followed.lsn().equals(lsn) ? followed.checksum() : 0;
+    }
+
+    @Override
     public long clockBehindMillis() {
         return appends.clock().behindMillis(shard.epoch());
     }
@@ -120,6 +141,24 @@ final class LogShipping implements ShardShipping {
 
     @Override
     public CompletableFuture<ShipAnswer> follow(ShipRequest request, Duration timeout) {
+        CompletableFuture<ShipAnswer> answer = take(request, timeout);
+        return queried(request.record())
+                .map(lsn ->
+                        answer.thenCombine(checksum(lsn).exceptionally(unreadableNow -> 0), ShipAnswer::withChecksum))
+                .orElse(answer);
+    }
+
+    private static Optional<Lsn> queried(LogRecord record) {
+        try {
+            return record.kind() == EntryKind.SHIPPED && ShippedEntries.asksOnly(record.payload())
+                    ? ShippedEntries.decode(record.payload()).queried()
+                    : Optional.empty();
+        } catch (CorruptFormatException e) {
+            return Optional.empty(); // the request is refused for it
+        }
+    }
+
+    private CompletableFuture<ShipAnswer> take(ShipRequest request, Duration timeout) {
         Optional<Rejected> refusal = appends.refusal().or(() -> objectionTo(request));
         Optional<RejectReason> reason = refusal.map(Rejected::reason);
         if (!reason.equals(Optional.of(RejectReason.OTHER_HISTORY))) { // else it is not the primary

@@ -139,6 +139,11 @@ public final class ReplicaStateMachine {
         return system.followed().isStandby();
     }
 
+    /** As {@link FollowedLog#lastChecksum}, after the last batch applied. */
+    public int lastFollowedChecksum() {
+        return system.followed().lastChecksum();
+    }
+
     /** Whether the log follows another one, after the last batch applied. */
     public FollowedLog.Standing standing() {
         return system.followed().standing();

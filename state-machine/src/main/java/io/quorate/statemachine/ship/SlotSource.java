@@ -17,6 +17,7 @@ import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.ShipRequest;
+import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.slot.Slot;
 import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
@@ -116,12 +117,33 @@ record SlotSource(HostedShard shard, String slot, String target) {
 
     /** Asks a standby how it stands, and does not make it wait for more. */
     ShipRequest greeting(ShipTarget to) {
+        return question(to, encode(0, List.of(), to.compression()));
+    }
+
+    /** The same, and asks for the checksum of an entry there. */
+    ShipRequest checksumQuery(ShipTarget to, Lsn lsn) {
+        return question(
+                to,
+                ShippedEntries.checksumQuery(shard.shipping().standing().history(), lsn)
+                        .encode(to.compression()));
+    }
+
+    /** The checksum of an entry here; 0 if it is not known. */
+    int checksum(Lsn lsn) {
+        try {
+            return shard.shipping().checksum(lsn).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof ReadUnavailableException unavailable ? unavailable : e;
+        }
+    }
+
+    private ShipRequest question(ShipTarget to, Bytes payload) {
         return new ShipRequest(
                 to.shard().orElse(shard.descriptor().shard()),
                 shard.status().epoch(),
                 0,
                 Lsn.ZERO,
-                LogRecord.sessionless(EntryKind.SHIPPED, encode(0, List.of(), to.compression())),
+                LogRecord.sessionless(EntryKind.SHIPPED, payload),
                 false);
     }
 
@@ -151,28 +173,44 @@ record SlotSource(HostedShard shard, String slot, String target) {
 
     /** Whether anything was ever confirmed for the slot. The last entry that says so lies behind its place, and so is kept. */
     boolean wasConfirmed() {
-        Lsn place = shard.slots().stream()
+        Optional<Lsn> last = lastConfirmation();
+        if (last.isEmpty() && read(place().next(), ONE, Duration.ZERO).isEmpty()) {
+            throw new StandbyLostException("the slot has moved meanwhile");
+        }
+        return last.isPresent();
+    }
+
+    /**
+     * The last entry that the receiver is known to have; empty if the log shows no confirmation. The slot's position does not tell: a new
+     * slot starts at the end of the log.
+     */
+    Optional<Lsn> lastConfirmation() {
+        Lsn place = place();
+        Lsn end = shard.status().applied();
+        Optional<Lsn> last = Optional.empty();
+        for (Lsn next = place.next(); next.compareTo(end) <= 0 && !last.equals(Optional.of(place)); ) {
+            checkLeads();
+            Optional<LogSlice> slice = read(next, SliceLimits.DEFAULT, PATIENCE);
+            if (slice.isEmpty()) {
+                break;
+            }
+            for (LogEntry entry : slice.get().entries()) {
+                Optional<Lsn> confirmed = commandOf(entry)
+                        .filter(command -> command.operation() == SlotCommand.Operation.CONFIRM)
+                        .map(SlotCommand::lsn);
+                last = confirmed.isPresent() ? confirmed : last;
+            }
+            next = slice.get().next();
+        }
+        return last;
+    }
+
+    private Lsn place() {
+        return shard.slots().stream()
                 .filter(status -> status.slot().name().equals(slot))
                 .map(status -> status.slot().confirmed())
                 .findAny()
                 .orElseThrow(() -> new StandbyLostException("the slot was dropped"));
-        Lsn end = shard.status().applied();
-        for (Lsn next = place.next(); next.compareTo(end) <= 0; ) {
-            checkLeads();
-            LogSlice slice = read(next, SliceLimits.DEFAULT, PATIENCE)
-                    .orElseThrow(() -> new StandbyLostException("the slot has moved meanwhile"));
-            if (slice.entries().stream().anyMatch(this::confirms)) {
-                return true;
-            }
-            next = slice.next();
-        }
-        return false;
-    }
-
-    private boolean confirms(LogEntry entry) {
-        return commandOf(entry)
-                .filter(command -> command.operation() == SlotCommand.Operation.CONFIRM)
-                .isPresent();
     }
 
     /** Empty unless the entry changes this slot. */

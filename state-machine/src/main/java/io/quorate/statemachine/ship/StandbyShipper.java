@@ -12,11 +12,14 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.ForkSearch.Match;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
+import io.quorate.wal.ship.ShippedState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -163,6 +166,7 @@ final class StandbyShipper implements Runnable, SlotSender {
         }
         Duration after = Duration.ofNanos(System.nanoTime() - begin);
         compareLast(greeting, start.applied());
+        requireSameLast(greeting, start);
         heard(start, after);
         if (failures == 0) {
             log.info(
@@ -196,7 +200,8 @@ final class StandbyShipper implements Runnable, SlotSender {
         if (last.compareTo(here) > 0) {
             throw new StandbyLostException(
                     "the standby has entries up to " + last + ", and this log ends with " + here
-                            + "; if that stays so, this shard was put back to an earlier state: promote the standby, or create it anew");
+                            + "; if that stays so, this shard was put back to an earlier state, and only the standby has the entries that it lost."
+                            + " Promote the standby and run 'quorate standby rejoin' here; or give them up and create the standby again");
         }
         Standing own = source.shard().shipping().standing();
         // of an entry that it wrote itself, as a primary, it knows no checksum
@@ -206,6 +211,40 @@ final class StandbyShipper implements Runnable, SlotSender {
             source.read(last, SlotSource.ONE, Duration.ZERO)
                     .ifPresent(slice -> window.send(request(slice.entries(), 0)));
             window.drain();
+        }
+    }
+
+    /**
+     * Compares the receiver's last entry here, because a former primary stores no checksum of its own last entry. Its history does not
+     * tell either: if it was restored from a backup, its log left this one before the promotion.
+     */
+    private void requireSameLast(ShipWindow window, ShipAnswer start) {
+        Lsn last = start.applied();
+        if (last.value() == 0 || start.copying()) {
+            return;
+        }
+        boolean acrossPromotion = start.history().life()
+                < source.shard().shipping().standing().history().life();
+        OptionalInt theirs = window.ask(source.checksumQuery(target, last)).checksum();
+        if (theirs.isEmpty()) {
+            if (acrossPromotion) {
+                log.warn(
+                        "[{}] the standby runs an earlier build, so its last entry {} may not be compared; if it is a former primary"
+                                + " that was restored from a backup, remove it and create it again",
+                        source.name(),
+                        last);
+            }
+            return;
+        }
+        Match match = Match.of(source.checksum(last), theirs.getAsInt());
+        if (match == Match.DIFFERENT || match == Match.UNKNOWN && acrossPromotion) {
+            String why = match == Match.DIFFERENT
+                    ? "the logs differ: the standby's last entry " + last + " is not the one here"
+                    : "the standby's last entry " + last
+                            + " cannot be compared, since one of the logs no longer has it";
+            throw new StandbyLostException(
+                    why + ". If it is a former primary, run 'quorate standby rejoin' in its cluster, which saves"
+                            + " the entries that only it has; otherwise remove it and create it again");
         }
     }
 
@@ -277,7 +316,8 @@ final class StandbyShipper implements Runnable, SlotSender {
                 return false;
             }
             fit.sent(0);
-            window.send(request(EntryKind.STATE, part.encode(target.compression())));
+            ShippedState sent = part.last() ? part.withChecksum(source.checksum(at[0])) : part;
+            window.send(request(EntryKind.STATE, sent.encode(target.compression())));
             source.checkLeads(epoch);
             return !closed;
         });

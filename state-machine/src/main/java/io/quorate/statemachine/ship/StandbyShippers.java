@@ -2,9 +2,13 @@ package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.client.core.Backoff;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.slot.Slot;
 import java.time.Duration;
 import java.util.Collection;
@@ -83,6 +87,20 @@ public final class StandbyShippers implements AutoCloseable {
             wanted.forEach((key, source) -> running.computeIfAbsent(key, absent -> begin(source, key.condition())));
         }
         pushBack(shards);
+    }
+
+    /**
+     * Finds where the log of a former primary left that of its successor. Blocking.
+     *
+     * @param promotion the last entry that the successor had when it was promoted
+     * @throws ReadUnavailableException if this node cannot read the shard's log as its leader now
+     */
+    public LogFork findFork(HostedShard shard, Lsn promotion) {
+        try {
+            return new ForkFinder(shard, promotion, connect).find();
+        } catch (StandbyLostException e) {
+            throw new ReadUnavailableException(RejectReason.UNAVAILABLE, e.getMessage());
+        }
     }
 
     private void pushBack(Collection<HostedShard> shards) {

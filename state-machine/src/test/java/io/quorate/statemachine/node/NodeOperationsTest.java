@@ -15,6 +15,7 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ShippingConfig;
+import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
@@ -45,7 +46,8 @@ class NodeOperationsTest {
         operations = new NodeOperations(
                 new Waiting(),
                 ApplicationCatalog.of(List.of(KvApplication::new)),
-                new PreloadOperations(ShippingConfig.NONE.archives()));
+                new PreloadOperations(ShippingConfig.NONE.archives()),
+                new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new SecureRandom()));
         lines.start();
         audit.setLevel(Level.INFO);
         audit.addAppender(lines);

@@ -40,8 +40,8 @@ public final class FollowedLog {
     private static final int PROMOTION_BYTES = 2 * Long.BYTES + 1;
     private static final String DIVERGED =
             "the logs differ: the last entry of this standby is not the one that its primary has there,"
-                    + " and it takes no more; remove it and create it anew. Or promote it: then read out the old primary and make that"
-                    + " anew, since neither 'standby rejoin' nor 'attach' knows where the two parted";
+                    + " and it takes no more; remove it and create it anew. Either log has entries that the other lacks: to keep those of both, promote it,"
+                    + " and save those of the old primary with 'quorate standby rejoin'";
 
     private boolean standby;
     private LogHistory history;
@@ -81,6 +81,14 @@ public final class FollowedLog {
     /** Whether the state is incomplete, since it is being copied. */
     public boolean isCopying() {
         return parts > 0;
+    }
+
+    /**
+     * The checksum of the last entry that came from a primary: the last entry of a standby, or the last before a promotion. It is 0 if it is
+     * not known.
+     */
+    public int lastChecksum() {
+        return lastChecksum;
     }
 
     /** What others may see of it. */

@@ -7,17 +7,21 @@ import io.quorate.wal.log.RejectReason;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * What a standby answers:
  *
  * <pre>
  * offset size  big-endian
- *      0    1  version, 1     1  1  code of the {@link RejectReason}, 0 for none     2  2  length of the leader's address
+ *      0    1  version        1  1  code of the {@link RejectReason}, 0 for none     2  2  length of the leader's address
  *      4    8  applied        12  8  token
  *     20    1  1 while the standby receives a state, else 0
  *     21    .  {@link LogHistory}, then the address, then the message
  * </pre>
+ *
+ * <p>The version is 1. Only a {@linkplain ShippedEntries#checksumQuery checksum query}, which earlier builds never send, is answered in
+ * version 2: that has the 4 bytes of the checksum before the history.
  *
  * @param refusal why what was sent has no effect; empty if all of it is there, and on the disks of a majority
  * @param message for people; empty without a refusal
@@ -26,6 +30,7 @@ import java.util.Optional;
  * @param token to be sent back, see {@link ShipRequest#token}; 0 if this is not the standby's leader
  * @param copying whether the standby has a part of a state, and needs the whole before any entry
  * @param history of the standby's log
+ * @param checksum of the entry that a checksum query named, or 0 if it is not known there; empty without a query, and from earlier builds
  */
 public record ShipAnswer(
         Optional<RejectReason> refusal,
@@ -34,8 +39,10 @@ public record ShipAnswer(
         Lsn applied,
         long token,
         boolean copying,
-        LogHistory history) {
+        LogHistory history,
+        OptionalInt checksum) {
     private static final int VERSION = 1;
+    private static final int WITH_CHECKSUM = 2;
     private static final int HEADER_BYTES = 21;
 
     public ShipAnswer {
@@ -44,6 +51,24 @@ public record ShipAnswer(
         Objects.requireNonNull(leader, "leader");
         Objects.requireNonNull(applied, "applied");
         Objects.requireNonNull(history, "history");
+        Objects.requireNonNull(checksum, "checksum");
+    }
+
+    /** One without a checksum. */
+    public ShipAnswer(
+            Optional<RejectReason> refusal,
+            String message,
+            String leader,
+            Lsn applied,
+            long token,
+            boolean copying,
+            LogHistory history) {
+        this(refusal, message, leader, applied, token, copying, history, OptionalInt.empty());
+    }
+
+    /** The same as the answer to a checksum query. */
+    public ShipAnswer withChecksum(int ofEntry) {
+        return new ShipAnswer(refusal, message, leader, applied, token, copying, history, OptionalInt.of(ofEntry));
     }
 
     /** Of whoever has no such standby, or does not lead it. */
@@ -55,25 +80,32 @@ public record ShipAnswer(
     public Bytes encode() {
         Bytes address = Bytes.utf8(leader);
         Bytes text = Bytes.utf8(message);
-        ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + history.encodedBytes() + address.length() + text.length());
-        out.put((byte) VERSION)
+        ByteBuffer out = ByteBuffer.allocate(
+                historyAt(checksum.isPresent()) + history.encodedBytes() + address.length() + text.length());
+        out.put((byte) (checksum.isPresent() ? WITH_CHECKSUM : VERSION))
                 .put((byte) (int) refusal.map(RejectReason::code).orElse(0))
                 .putShort((short) address.length())
                 .putLong(applied.value())
                 .putLong(token)
                 .put((byte) (copying ? 1 : 0));
+        checksum.ifPresent(out::putInt);
         history.encode(out);
         out.put(address.buffer()).put(text.buffer());
         return Bytes.wrap(out.array());
     }
 
+    private static int historyAt(boolean hasChecksum) {
+        return hasChecksum ? HEADER_BYTES + Integer.BYTES : HEADER_BYTES;
+    }
+
     /** @throws CorruptFormatException if it is not intact, or of a newer build */
     public static ShipAnswer decode(Bytes bytes) {
-        if (bytes.length() < HEADER_BYTES || bytes.at(0) != VERSION) {
-            throw new CorruptFormatException("no answer of a standby of version " + VERSION + ": " + bytes);
+        if (bytes.length() < HEADER_BYTES || bytes.at(0) < VERSION || bytes.at(0) > WITH_CHECKSUM) {
+            throw new CorruptFormatException("no answer of a standby of version 1 or 2: " + bytes);
         }
-        LogHistory history = LogHistory.decode(bytes, HEADER_BYTES);
-        int addressAt = HEADER_BYTES + history.encodedBytes();
+        boolean hasChecksum = bytes.at(0) == WITH_CHECKSUM;
+        LogHistory history = LogHistory.decode(bytes, historyAt(hasChecksum));
+        int addressAt = historyAt(hasChecksum) + history.encodedBytes();
         int textAt = addressAt + (bytes.intAt(0) & 0xffff);
         if (textAt > bytes.length()) {
             throw new CorruptFormatException("answer of a standby ends within an address");
@@ -87,7 +119,8 @@ public record ShipAnswer(
                     new Lsn(bytes.longAt(4)),
                     bytes.longAt(12),
                     bytes.at(20) == 1,
-                    history);
+                    history,
+                    hasChecksum ? OptionalInt.of(bytes.intAt(HEADER_BYTES)) : OptionalInt.empty());
         } catch (IllegalArgumentException e) {
             throw new CorruptFormatException("answer of a standby: " + e.getMessage(), e);
         }

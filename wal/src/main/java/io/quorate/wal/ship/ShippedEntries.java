@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -30,7 +31,7 @@ import java.util.Set;
  * @param before {@link LogEntry#checksum} of the entry before the first one; 0 if it is not known
  * @param entries one behind the other, without a gap; none only to ask how far the standby is
  * @param skipped those that the primary skipped, since its application could not apply them: see {@link
- *     io.quorate.wal.log.ApplyResult#SKIPPED}
+ *     io.quorate.wal.log.ApplyResult#SKIPPED}. Without entries it names the entry of a {@link #checksumQuery}
  */
 public record ShippedEntries(LogHistory history, int before, List<LogEntry> entries, Set<Lsn> skipped) {
     private static final int VERSION = 1;
@@ -62,6 +63,16 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
         this(history, before, entries, Set.of());
     }
 
+    /** Asks for the checksum of an entry in the receiver's log. Earlier builds answer it like any other request without entries. */
+    public static ShippedEntries checksumQuery(LogHistory history, Lsn lsn) {
+        return new ShippedEntries(history, 0, List.of(), Set.of(lsn));
+    }
+
+    /** The entry whose checksum is asked for; empty unless this is a {@link #checksumQuery}. */
+    public Optional<Lsn> queried() {
+        return entries.isEmpty() && skipped.size() == 1 ? skipped.stream().findAny() : Optional.empty();
+    }
+
     /** The form that {@link #decode} reads, no longer than without compression. */
     public Bytes encode(Compression compression) {
         int bodyAt = HEADER_BYTES + history.encodedBytes() + Short.BYTES + Long.BYTES * skipped.size();
@@ -86,7 +97,7 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
 
     /** Whether there are no entries in what {@link #encode} gave. */
     public static boolean asksOnly(Bytes bytes) {
-        return bytes.intAt(8) == 0;
+        return bytes.length() >= HEADER_BYTES && bytes.intAt(8) == 0;
     }
 
     /** @throws CorruptFormatException if it is not intact, or of a newer build */

@@ -96,6 +96,12 @@ public record ShippedState(Copy copy, int number, boolean last, boolean appends,
         }
     }
 
+    /** The same with the {@link Copy#checksum}, which a standby takes from the last part. */
+    public ShippedState withChecksum(int checksum) {
+        Copy known = new Copy(copy.id(), copy.history(), copy.lsn(), copy.clusterTimeMillis(), checksum);
+        return new ShippedState(known, number, last, appends, range, rows);
+    }
+
     /** The form that {@link #decode} reads, no longer than without compression. */
     public Bytes encode(Compression compression) {
         Bytes plain = encodeRows();
