@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves a node's pages by the JDK's own HTTP server. Up to {@value #THREADS} threads, at most 64 requests waiting; beyond that connections are closed.
  * A client that takes longer than {@value #REQUEST_SECONDS} seconds to send its request, or than {@value #RESPONSE_SECONDS} to take the
- * answer, is cut off, so that it gives its thread back.
+ * answer, is cut off, so that it gives its thread back. A sender that has shown the shipping key may take longer, as long as its body
+ * never stalls for {@value #REQUEST_SECONDS} seconds.
  */
 public final class NodeHttpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeHttpServer.class);
@@ -36,17 +38,21 @@ public final class NodeHttpServer implements AutoCloseable {
 
     private static final int WAITING = 64;
     private static final int REQUEST_SECONDS = 10;
+    /** For a signed request that keeps arriving; {@link RequestDeadlines} ends all others long before. */
+    private static final int LONGEST_REQUEST_SECONDS = 7200;
+
     static final int RESPONSE_SECONDS = 5;
     private static final String JSON = "application/json; charset=utf-8";
     private static final String TEXT = "text/plain; charset=utf-8";
 
     static {
         // the JDK's server knows no other way to be told, and reads these once, before its first instance
-        limit("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
+        limit("sun.net.httpserver.maxReqTime", LONGEST_REQUEST_SECONDS);
         limit("sun.net.httpserver.maxRspTime", RESPONSE_SECONDS);
     }
 
     private final Semaphore pages = new Semaphore(PAGES_AT_ONCE, true);
+    private final RequestDeadlines deadlines = new RequestDeadlines(Duration.ofSeconds(REQUEST_SECONDS));
     private final HttpServer server;
     private final ThreadPoolExecutor threads;
     private final HealthCheck health;
@@ -99,7 +105,7 @@ public final class NodeHttpServer implements AutoCloseable {
         }
         NodeHttpServer http = new NodeHttpServer(bound, health, metrics, standbys);
         bound.createContext("/", http::handle);
-        bound.setExecutor(http.threads);
+        bound.setExecutor(http.deadlines.around(http.threads));
         bound.start();
         return http;
     }
@@ -124,14 +130,19 @@ public final class NodeHttpServer implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         String path = exchange.getRequestURI().getPath();
+        deadlines.suspend();
         try (exchange) {
             if (path.equals(HttpShipping.PATH) && exchange.getRequestMethod().equals("POST")) {
-                reply(exchange, standbys.take(exchange));
+                WalEndpoint.Answer answer = standbys.take(exchange, deadlines.renewing(exchange.getRequestBody()));
+                deadlines.renew(); // closing the exchange reads what is left of the body
+                reply(exchange, answer);
                 return;
             }
             pages.acquireUninterruptibly();
             try {
-                reply(exchange, page(exchange, path));
+                Page page = page(exchange, path);
+                deadlines.renew();
+                reply(exchange, page);
             } finally {
                 pages.release();
             }
@@ -204,5 +215,6 @@ public final class NodeHttpServer implements AutoCloseable {
     public void close() {
         server.stop(0);
         threads.shutdownNow();
+        deadlines.close();
     }
 }

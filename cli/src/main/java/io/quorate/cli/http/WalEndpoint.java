@@ -11,6 +11,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -59,7 +60,8 @@ public final class WalEndpoint {
         }
     }
 
-    Answer take(HttpExchange exchange) throws IOException {
+    /** @param body of the request; read only if the sender has shown the key */
+    Answer take(HttpExchange exchange, InputStream body) throws IOException {
         if (seal.isEmpty()) {
             return Answer.text(403, "nothing is taken here: the node's configuration has no 'shippingKey'");
         }
@@ -72,7 +74,7 @@ public final class WalEndpoint {
             return Answer.text(503, MOST_AT_ONCE + " requests are being answered; try again");
         }
         try {
-            Answer answer = takeOne(exchange);
+            Answer answer = takeOne(exchange, body);
             String nonce = exchange.getRequestHeaders().getFirst(ShipSeal.NONCE);
             exchange.getResponseHeaders().set(ShipSeal.SIGNATURE, seal.get().signAnswer(nonce, answer.body()));
             return answer;
@@ -81,8 +83,8 @@ public final class WalEndpoint {
         }
     }
 
-    private Answer takeOne(HttpExchange exchange) throws IOException {
-        byte[] body = exchange.getRequestBody().readNBytes(MOST_BYTES + 1);
+    private Answer takeOne(HttpExchange exchange, InputStream in) throws IOException {
+        byte[] body = in.readNBytes(MOST_BYTES + 1);
         if (body.length > MOST_BYTES) {
             return Answer.text(413, "more than " + MOST_BYTES + " bytes");
         }

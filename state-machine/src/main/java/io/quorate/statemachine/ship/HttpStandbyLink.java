@@ -61,7 +61,7 @@ final class HttpStandbyLink implements StandbyLink {
 
     private CompletableFuture<ShipAnswer> post(byte[] body, int introductions) {
         HttpRequest.Builder post = HttpRequest.newBuilder(uri)
-                .timeout(ANSWER)
+                .timeout(ANSWER.plus(ShipWindow.transferTime(body.length)))
                 .header("Content-Type", HttpShipping.BYTES)
                 .header("Accept", HttpShipping.BYTES)
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body));

@@ -5,6 +5,7 @@ import io.quorate.wal.ship.ShipRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -17,27 +18,50 @@ final class ShipWindow {
 
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
+    /** Well below the shortest silence after which a standby promotes itself. */
+    static final Duration PING_EACH = Duration.ofSeconds(4);
+
+    /** Of the slowest connection that a sender waits for. */
+    private static final int LEAST_BYTES_PER_SECOND = 2 << 10;
+
     /** Hears of what a standby has taken, so long after it was sent. */
     interface Listener {
         void taken(ShipAnswer answer, Duration after);
     }
 
-    private record Sent(long nanos, CompletableFuture<ShipAnswer> answer) {}
+    private record Sent(long nanos, int bytes, CompletableFuture<ShipAnswer> answer) {}
 
     private final StandbyLink link;
     private final Listener listener;
+    private final Optional<Runnable> ping;
     private final Deque<Sent> inFlight = new ArrayDeque<>();
     private long sentBytes;
+    /** When the standby last answered a request or a ping, or a request was sent with none before it. */
+    private long heardNanos = System.nanoTime();
 
     ShipWindow(StandbyLink link, Listener listener) {
+        this(link, listener, Optional.empty());
+    }
+
+    /**
+     * @param ping asks the standby over another connection, and throws {@link StandbyLostException} if it does not answer. With it a large
+     *     request gets more time than {@link #PATIENCE}, and the standby hears of its primary while the request is on its way
+     */
+    ShipWindow(StandbyLink link, Listener listener, Optional<Runnable> ping) {
+        this.ping = ping;
         this.link = link;
         this.listener = listener;
+    }
+
+    /** The time that so many bytes take on the slowest connection that a sender waits for, in whole seconds. */
+    static Duration transferTime(int bytes) {
+        return Duration.ofSeconds(bytes / LEAST_BYTES_PER_SECOND);
     }
 
     /** Sends one request alone, and waits for its answer, also where that is a refusal. */
     ShipAnswer ask(ShipRequest request) {
         long begin = System.nanoTime();
-        ShipAnswer answer = await(link.send(request));
+        ShipAnswer answer = await(link.send(request), request.record().length());
         if (answer.refusal().isEmpty()) {
             listener.taken(answer, Duration.ofNanos(System.nanoTime() - begin));
         }
@@ -50,7 +74,10 @@ final class ShipWindow {
      * @throws StandbyRefusedException if the standby refused one of those before it
      */
     void send(ShipRequest request) {
-        inFlight.add(new Sent(System.nanoTime(), link.send(request)));
+        if (inFlight.isEmpty()) {
+            heardNanos = System.nanoTime();
+        }
+        inFlight.add(new Sent(System.nanoTime(), request.record().length(), link.send(request)));
         sentBytes += request.record().length();
         takeAnswers(SIZE);
     }
@@ -63,7 +90,9 @@ final class ShipWindow {
     /** Takes answers as they come, until none is open or something else has ended: writers may wait for them. Else as {@link #send}. */
     void takeAnswersUntil(CompletableFuture<?> other) {
         while (!inFlight.isEmpty() && !other.isDone()) {
-            await(CompletableFuture.anyOf(inFlight.peek().answer(), other).exceptionally(toldLater -> null));
+            await(
+                    CompletableFuture.anyOf(inFlight.peek().answer(), other).exceptionally(toldLater -> null),
+                    inFlight.peek().bytes());
             takeAnswers(SIZE);
         }
     }
@@ -75,7 +104,8 @@ final class ShipWindow {
     private void takeAnswers(int fewerThan) {
         while (!inFlight.isEmpty()
                 && (inFlight.size() >= fewerThan || inFlight.peek().answer().isDone())) {
-            ShipAnswer answer = await(inFlight.peek().answer());
+            ShipAnswer answer = await(inFlight.peek().answer(), inFlight.peek().bytes());
+            heardNanos = System.nanoTime();
             if (answer.refusal().isPresent()) {
                 throw new StandbyRefusedException(answer);
             }
@@ -84,18 +114,28 @@ final class ShipWindow {
         }
     }
 
-    private static <T> T await(CompletableFuture<T> answer) {
-        try {
-            return answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StandbyLostException("no more is sent", e);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof StandbyLostException lost
-                    ? lost
-                    : new StandbyLostException("sending failed: " + e.getCause(), e);
-        } catch (TimeoutException e) {
-            throw new StandbyLostException("no answer within " + PATIENCE.toSeconds() + " s", e);
+    private <T> T await(CompletableFuture<T> answer, int bytes) {
+        Duration timeout = ping.isPresent() ? PATIENCE.plus(transferTime(bytes)) : PATIENCE;
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            try {
+                long now = System.nanoTime();
+                long untilPing = ping.isPresent() ? heardNanos + PING_EACH.toNanos() - now : Long.MAX_VALUE;
+                return answer.get(Math.min(untilPing, deadline - now), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new StandbyLostException("no more is sent", e);
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof StandbyLostException lost
+                        ? lost
+                        : new StandbyLostException("sending failed: " + e.getCause(), e);
+            } catch (TimeoutException e) {
+                if (System.nanoTime() - deadline >= 0) {
+                    throw new StandbyLostException("no answer within " + timeout.toSeconds() + " s", e);
+                }
+                ping.ifPresent(Runnable::run);
+                heardNanos = System.nanoTime();
+            }
         }
     }
 }

@@ -61,6 +61,9 @@ final class StandbyShipper implements Runnable, SlotSender {
     /** Whether the last attempt found the leader of the standby. */
     private boolean greeted;
 
+    /** Whether the standby answered a ping while the oldest request was on its way. */
+    private boolean slow;
+
     /** The refusal by which the standby said that this log does not go on from its last entry. */
     private Optional<ShipAnswer> diverged = Optional.empty();
 
@@ -93,6 +96,7 @@ final class StandbyShipper implements Runnable, SlotSender {
         int tried = 0;
         while (!closed) {
             greeted = false;
+            slow = false;
             boolean toldSo = next.isPresent();
             String address = next.orElse(
                     target.addresses().get(tried % target.addresses().size()));
@@ -107,6 +111,9 @@ final class StandbyShipper implements Runnable, SlotSender {
                 stopIfDiverged(e.answer());
                 failed(address, e);
             } catch (StandbyLostException | ReadUnavailableException e) {
+                if (slow) { // a proxy, or a standby of an earlier build, cuts requests that take too long
+                    fit.tooLarge(System.nanoTime());
+                }
                 next = Optional.empty();
                 failed(address, e);
             } catch (RuntimeException | Error e) {
@@ -165,7 +172,7 @@ final class StandbyShipper implements Runnable, SlotSender {
             throw new StandbyRefusedException(diverged.get());
         }
         Duration after = Duration.ofNanos(System.nanoTime() - begin);
-        compareLast(greeting, start.applied());
+        compareLast(new ShipWindow(link, (answer, took) -> {}, Optional.of(() -> ping(address))), start.applied());
         requireSameLast(greeting, start);
         heard(start, after);
         if (failures == 0) {
@@ -176,8 +183,15 @@ final class StandbyShipper implements Runnable, SlotSender {
                     start.applied().next());
             problem = Optional.empty();
         }
-        send(new ShipWindow(link, this::taken), start);
+        send(new ShipWindow(link, this::taken, Optional.of(() -> ping(address))), start);
         return Optional.empty();
+    }
+
+    private void ping(String address) {
+        try (StandbyLink link = connect.apply(address)) {
+            new ShipWindow(link, (answer, after) -> {}).ask(source.greeting(target));
+        }
+        slow = true;
     }
 
     /** A standby that knows of a later epoch is shown that this one is the present: the shard may have been put back to an earlier state. */
@@ -331,6 +345,7 @@ final class StandbyShipper implements Runnable, SlotSender {
             failures = 0;
             problem = Optional.empty();
         }
+        slow = false;
         fit.taken(System.nanoTime());
         heard(answer, after);
     }
