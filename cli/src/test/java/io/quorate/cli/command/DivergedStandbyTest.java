@@ -105,8 +105,12 @@ class DivergedStandbyTest {
         Lsn last = primary(shard).status().applied();
         for (int i = 0; i < count; i++) {
             Bytes key = Bytes.utf8(prefix + i);
-            LogRecord record = LogRecord.sessionless(EntryKind.USER, KvCommand.put(key, key).encode());
-            last = ((Committed) primary(shard).append(record, WriteConcern.MAJORITY, PATIENCE).join()).lsn();
+            LogRecord record = LogRecord.sessionless(
+                    EntryKind.USER, KvCommand.put(key, key).encode());
+            last = ((Committed) primary(shard)
+                            .append(record, WriteConcern.MAJORITY, PATIENCE)
+                            .join())
+                    .lsn();
         }
         return last;
     }
@@ -116,7 +120,8 @@ class DivergedStandbyTest {
     }
 
     private static void awaitConfirmed(String shard, Lsn lsn) {
-        await().atMost(PATIENCE).until(() -> primary(shard).slots().get(0).slot().confirmed().equals(lsn));
+        await().atMost(PATIENCE)
+                .until(() -> primary(shard).slots().get(0).slot().confirmed().equals(lsn));
         awaitSent(shard, two.a);
     }
 

@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *       value, unless a mirror wrote that, and a key that it removes is removed if it is absent. These keys are ahead of the others, are not
  *       of one moment, and may go back with the entries in between.
  *   <li>An entry that writes more than 200 KiB comes in parts, which are written again behind a crash between them.
- *   <li>A put that is too large for the other shard stops the mirror until its key is written over or removed, and is then left out.
+ *   <li>A put that is too large for the other shard stops the mirror until its key is written over or removed, and is then left out with a warning.
  * </ul>
  *
  * <p>Two shards may mirror each other: an entry that a mirror wrote is known by the position in it, and goes no further, also not to a third shard.
@@ -230,6 +230,8 @@ public final class KvMirror implements Subscriber {
                         e);
             }
             commit(List.of(), reached);
+            warnings.accept("the put of key " + key.utf8() + " in entry " + lsn
+                    + " is too large for the other shard and is left out; the key was overwritten or removed since");
         }
     }
 
