@@ -34,10 +34,14 @@ public interface ShardShipping {
      *
      * @throws io.quorate.wal.log.ReadUnavailableException if the replica's state cannot be read
      */
-    EntryOutcomes outcomes(Lsn first, Lsn last);
+    default EntryOutcomes outcomes(Lsn first, Lsn last) {
+        return EntryOutcomes.unknownUpTo(last);
+    }
 
     /** The {@link LogEntry#checksum} of an entry; 0 if this replica has not applied it, or no longer knows it. Fails as {@link #tail} does. */
-    CompletableFuture<Integer> checksum(Lsn lsn);
+    default CompletableFuture<Integer> checksum(Lsn lsn) {
+        return CompletableFuture.completedFuture(0);
+    }
 
     /** This node's wall time less the shard's cluster time, in milliseconds; where it does not lead, that of the last entry. */
     long clockBehindMillis();
