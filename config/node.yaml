@@ -55,7 +55,7 @@ http: 127.0.0.1:7101
 # Encryption and authentication, for every port.
 # tls:
 #   certificate: n1.crt    # PEM, this node's certificate first
-#   key: n1.key            # PEM, PKCS#8, not encrypted
+#   key: n1.key            # PEM (PKCS#8, PKCS#1 or SEC1), not encrypted
 #   ca: ca.crt             # PEM, who signs the certificates of others
 #   mutual: true           # others must show a certificate, too; false only with listen on the loopback interface, or
 #   allowAnybody: false    # true: without certificates whoever reaches this node may administer the cluster, and act as a node

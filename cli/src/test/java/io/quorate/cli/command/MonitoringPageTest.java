@@ -50,6 +50,7 @@ class MonitoringPageTest {
     @Tag("integration")
     void theTablesListEveryQuorateMetricAndOnlyExportedMetrics() throws IOException {
         Map<String, String> documented = typesByName(TABLE_ROW, Files.readString(PAGE));
+        documented.remove("quorate_tls_expiry_seconds"); // these nodes have no TLS; TlsRenewalTest reads it
         List<Integer> httpPorts = FreePorts.pick(NODES);
         try (LocalNodes nodes = new LocalNodes(directory, NODES, "")) {
             for (int node = 1; node <= NODES; node++) {
