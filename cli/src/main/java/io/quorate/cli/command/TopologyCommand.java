@@ -133,10 +133,10 @@ final class TopologyCommand extends CommandGroup {
         private Path file;
 
         /**
-         * @param version of the cluster that the steps are for
+         * @param seen the cluster that the steps are for
          * @param old whether the cluster has changed since the file was made from it
          */
-        abstract void run(ClusterAdmin admin, List<Step> steps, long version, boolean old);
+        abstract void run(ClusterAdmin admin, List<Step> steps, ClusterTopology.Look seen, boolean old);
 
         @Override
         public void run() {
@@ -147,7 +147,7 @@ final class TopologyCommand extends CommandGroup {
                 boolean old = wanted.version()
                         .filter(version -> version != now.version())
                         .isPresent();
-                run(admin, steps, now.version(), old && !steps.isEmpty());
+                run(admin, steps, now, old && !steps.isEmpty());
                 return now;
             });
         }
@@ -177,7 +177,7 @@ final class TopologyCommand extends CommandGroup {
             footer = "  quorate topology plan cluster.yaml")
     static final class PlanFile extends OnFile {
         @Override
-        void run(ClusterAdmin admin, List<Step> steps, long version, boolean old) {
+        void run(ClusterAdmin admin, List<Step> steps, ClusterTopology.Look seen, boolean old) {
             if (old) {
                 output().progress("the cluster has changed since the file was made from it: these steps may undo that");
             }
@@ -203,7 +203,7 @@ final class TopologyCommand extends CommandGroup {
         private boolean confirmed;
 
         @Override
-        void run(ClusterAdmin admin, List<Step> steps, long version, boolean old) {
+        void run(ClusterAdmin admin, List<Step> steps, ClusterTopology.Look seen, boolean old) {
             if (old) {
                 throw new CommandFailure(
                         ExitCode.REFUSED,
@@ -213,13 +213,13 @@ final class TopologyCommand extends CommandGroup {
             if (!steps.isEmpty() && !confirmed) {
                 steps.forEach(step -> output().progress(step.toString()));
                 Confirmation.of(output()).require(false, "this changes the cluster");
-                if (admin.topology().look().version() != version) {
+                if (admin.topology().look().version() != seen.version()) {
                     throw new CommandFailure(
                             ExitCode.REFUSED,
                             "the cluster has changed while this waited; nothing was done, run it again");
                 }
             }
-            admin.topology().apply(steps, step -> output().progress(step + " ..."));
+            admin.topology().apply(seen, steps, step -> output().progress(step + " ..."));
             print(steps, Amount.of(steps.size(), "step", "steps") + " done");
         }
     }

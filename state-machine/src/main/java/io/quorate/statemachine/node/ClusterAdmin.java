@@ -177,7 +177,7 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** The topology as a whole, which this changes step by step. */
     public ClusterTopology topology() {
-        return new ClusterTopology(this, calls);
+        return new ClusterTopology(this, calls, members);
     }
 
     /** Shards of the cluster, with their states. */
@@ -394,6 +394,35 @@ public final class ClusterAdmin implements AutoCloseable {
     /** The same in any role. A shard has one witness at most, and the metadata shard none. */
     public void addPeer(ShardId shard, String address, Role role) {
         members.add(shard, address, role);
+    }
+
+    /** The members of a shard as its leader has them now, for a conditional change. */
+    public ShardMembers members(ShardId shard) {
+        return members.members(shard);
+    }
+
+    /**
+     * Adds or promotes the node at an address, but only while the shard's other members are the expected ones. The leader compares them
+     * atomically with each step. The call may be repeated with the same arguments. If it fails half-way, the node may stay an observer.
+     *
+     * @return the expected members with this change, on which the next change can be made conditional
+     * @throws AdminException {@link ShardMembers#CHANGED} if the other members differ, or the node is removed meanwhile; {@code
+     *     UNSUPPORTED} if the leader runs a version that cannot compare
+     */
+    public ShardMembers addPeer(ShardMembers expected, String address, Role role) {
+        return members.add(new MemberCondition(expected, MemberCondition.Scope.MEMBERS_AT_LEADER), address, role);
+    }
+
+    /**
+     * As {@link #removePeer(ShardId, NodeId)}, but only if the shard's members are the expected ones, or those without the node. The
+     * leader compares them atomically with the removal.
+     *
+     * @return the expected members with this change, on which the next change can be made conditional
+     * @throws AdminException {@link ShardMembers#CHANGED} if the members differ; {@code UNSUPPORTED} if the leader runs a version that
+     *     cannot compare
+     */
+    public ShardMembers removePeer(ShardMembers expected, NodeId node) {
+        return members.remove(new MemberCondition(expected, MemberCondition.Scope.MEMBERS_AT_LEADER), node);
     }
 
     /** Makes an observer of a shard a voter, once it has caught up. */

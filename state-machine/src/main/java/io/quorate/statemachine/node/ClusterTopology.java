@@ -32,8 +32,10 @@ import java.util.function.Consumer;
 public final class ClusterTopology {
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
+    private final MemberChanges changes;
 
-    ClusterTopology(ClusterAdmin admin, ClusterCalls calls) {
+    ClusterTopology(ClusterAdmin admin, ClusterCalls calls, MemberChanges changes) {
+        this.changes = changes;
         this.admin = admin;
         this.calls = calls;
     }
@@ -142,11 +144,27 @@ public final class ClusterTopology {
 
     /**
      * Carries out the steps of a plan, and waits until each is done. May be repeated. No route is changed before all were looked at.
+     * This notices a change of a shard's members only from that shard's first step on: prefer {@link #apply(Look, List, Consumer)}.
      *
      * @param begins hears of each step
      * @throws AdminException if one is refused, or was not confirmed
      */
     public void apply(List<Step> steps, Consumer<Step> begins) {
+        apply(steps, begins, new PlannedMembers(changes, Map.of()));
+    }
+
+    /**
+     * Carries out steps that were planned for what a look saw. Each change of members is conditional on the members of that look and on
+     * the steps before it. After a failure, look and plan again.
+     *
+     * @param begins hears of each step
+     * @throws AdminException {@link ShardMembers#CHANGED} if another caller has changed the members of a shard; the earlier steps stay done
+     */
+    public void apply(Look seen, List<Step> steps, Consumer<Step> begins) {
+        apply(steps, begins, new PlannedMembers(changes, seen.topology().shards()));
+    }
+
+    private void apply(List<Step> steps, Consumer<Step> begins, PlannedMembers members) {
         List<Step.Send> sends = steps.stream()
                 .filter(Step.Send.class::isInstance)
                 .map(Step.Send.class::cast)
@@ -156,19 +174,20 @@ public final class ClusterTopology {
             if (sends.indexOf(step) == 0) {
                 sends.forEach(send -> send(send, sends, false));
             }
-            apply(step, sends);
+            apply(step, sends, members);
         }
     }
 
-    private void apply(Step step, List<Step.Send> sends) {
+    private void apply(Step step, List<Step.Send> sends, PlannedMembers members) {
         if (step instanceof Step.Place place) {
             admin.placeNode(place.node(), place.zone());
         } else if (step instanceof Step.Create create) {
             create(create);
+            members.created(create.shard(), create.form());
         } else if (step instanceof Step.Add add) {
-            admin.addPeer(add.shard(), address(add.node()), add.role());
+            members.add(add.shard(), address(add.node()), add.role());
         } else if (step instanceof Step.Remove remove) {
-            admin.removePeer(remove.shard(), remove.node());
+            members.remove(remove.shard(), remove.node());
         } else if (step instanceof Step.Stripe stripe) {
             stripe(stripe);
         } else if (step instanceof Step.Send send) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
-import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -48,6 +47,16 @@ final class MemberChanges {
 
     private JsonNode leader(ShardId shard) {
         return calls.leader(shard, calls.deadline());
+    }
+
+    /** The members of a shard, as its leader has them. */
+    ShardMembers members(ShardId shard) {
+        return MemberCondition.membersIn(leader(shard));
+    }
+
+    /** For a caller that states no expectation: its change does not depend on the other members. */
+    private MemberCondition asFound(ShardId shard) {
+        return new MemberCondition(members(shard), MemberCondition.Scope.GENERATION);
     }
 
     /** Hands leadership to the voter on a node. */
@@ -137,11 +146,23 @@ final class MemberChanges {
      * listener), which is counted nowhere, and votes once it has caught up. A witness has nothing to apply, and votes once it has the log.
      */
     void add(ShardId shard, String address, Role role) {
+        add(asFound(shard), address, role);
+    }
+
+    /** The same under a condition; returns the expected members with this change. */
+    ShardMembers add(MemberCondition condition, String address, Role role) {
         long deadline = calls.deadline();
-        boolean vote = role == Role.VOTER;
         Peer peer = introduce(address, deadline).withRole(role);
+        admit(condition.shard(), new JoiningPeer(calls, condition, peer.id().node()), peer, address, deadline);
+        noteMembers(condition.shard(), calls.deadline());
+        return condition.expected().with(peer);
+    }
+
+    private void admit(ShardId shard, JoiningPeer joining, Peer peer, String address, long deadline) {
+        Role role = peer.role();
+        boolean vote = role == Role.VOTER;
         JsonNode leader = leader(shard);
-        Optional<Peer> present = member(leader, peer.id().node());
+        Optional<Peer> present = joining.check(leader, peer).on(peer.id().node());
         present.ifPresent(member -> PeerAdmission.checkSame(shard, member, peer));
         if (role == Role.WITNESS && present.isEmpty()) {
             PeerAdmission.checkTakesWitness(shard, leader);
@@ -150,8 +171,7 @@ final class MemberChanges {
         // before it can apply anything; also where it is a member by an earlier call that was broken off
         skips.tell(descriptor, peer, deadline);
         if (vote && present.isPresent() && present.get().role() == Role.VOTER) {
-            awaitRole(shard, peer, Role.VOTER, deadline);
-            noteMembers(shard, deadline);
+            awaitRole(joining, shard, peer, Role.VOTER, deadline);
             return;
         }
         // who has just become part of the cluster goes from waiting to serving: its port is closed in between
@@ -164,27 +184,25 @@ final class MemberChanges {
                         DescriptorJson.opening(descriptor.forJoining(peer), false),
                         ClusterCalls.remaining(deadline)));
         if (role == Role.WITNESS) {
-            admission.put(descriptor, peer);
-            awaitRole(shard, peer, role, calls.deadline());
-            noteMembers(shard, calls.deadline());
+            admission.put(descriptor, peer, joining);
+            awaitRole(joining, shard, peer, role, calls.deadline());
             return;
         }
         progress.accept(peer.id().node() + " receives the shard as an observer"
                 + (vote ? ", and votes once it has caught up" : ""));
         if (!vote || present.isEmpty()) {
-            letObserve(descriptor, peer, vote);
+            letObserve(descriptor, peer, vote, joining);
         }
-        catchUp(descriptor, peer);
+        catchUp(descriptor, peer, joining);
         if (vote) {
-            giveVote(descriptor, peer);
+            giveVote(descriptor, peer, joining);
         }
-        noteMembers(shard, calls.deadline());
     }
 
     /** @param mayVote whether it is as well if the same command, given twice, has made it a voter meanwhile */
-    private void letObserve(ShardDescriptor shard, Peer peer, boolean mayVote) {
+    private void letObserve(ShardDescriptor shard, Peer peer, boolean mayVote, JoiningPeer joining) {
         try {
-            admission.put(shard, peer.withRole(Role.OBSERVER));
+            admission.put(shard, peer.withRole(Role.OBSERVER), joining);
         } catch (AdminException e) {
             if (!mayVote || !isAtLeast(leader(shard.shard()), peer, Role.VOTER)) {
                 throw e;
@@ -193,17 +211,20 @@ final class MemberChanges {
     }
 
     /** May take hours. */
-    private void catchUp(ShardDescriptor shard, Peer peer) {
-        admission.awaitCaughtUp(shard.shard(), peer);
-        awaitRole(shard.shard(), peer, Role.OBSERVER, calls.deadline());
+    private void catchUp(ShardDescriptor shard, Peer peer, JoiningPeer joining) {
+        admission.awaitCaughtUp(shard.shard(), peer, joining);
+        awaitRole(joining, shard.shard(), peer, Role.OBSERVER, calls.deadline());
         // a skip that was decided while the leader brought it up to date did not ask this peer
         skips.tell(shard, peer, calls.deadline());
     }
 
-    private void giveVote(ShardDescriptor shard, Peer peer) {
+    private void giveVote(ShardDescriptor shard, Peer peer, JoiningPeer joining) {
         try {
-            admission.put(shard, peer.withRole(Role.VOTER));
+            admission.put(shard, peer.withRole(Role.VOTER), joining);
         } catch (AdminException e) {
+            if (e.error().equals(ShardMembers.CHANGED)) {
+                throw e;
+            }
             throw new AdminException(
                     e.error(),
                     e.getMessage() + "; node " + peer.id().node()
@@ -212,7 +233,7 @@ final class MemberChanges {
                     e);
         }
         skips.tell(shard, peer, calls.deadline()); // for a moment it was no member
-        awaitRole(shard.shard(), peer, Role.VOTER, calls.deadline());
+        awaitRole(joining, shard.shard(), peer, Role.VOTER, calls.deadline());
     }
 
     private static boolean isAtLeast(JsonNode status, Peer peer, Role role) {
@@ -229,17 +250,20 @@ final class MemberChanges {
                         "node " + node + " is no member of shard " + shard
                                 + "; 'quorate peers add' makes it one, and goes on with a promotion that broke off"));
         PeerAdmission.checkSame(shard, peer, peer.withRole(Role.VOTER));
-        catchUp(descriptorOf(leader), peer);
-        giveVote(descriptorOf(leader), peer);
+        MemberCondition asFound = new MemberCondition(MemberCondition.membersIn(leader), MemberCondition.Scope.GENERATION);
+        JoiningPeer joining = new JoiningPeer(calls, asFound, node);
+        catchUp(descriptorOf(leader), peer, joining);
+        giveVote(descriptorOf(leader), peer, joining);
         noteMembers(shard, calls.deadline());
     }
 
-    private void awaitRole(ShardId shard, Peer peer, Role role, long deadline) {
+    private void awaitRole(JoiningPeer joining, ShardId shard, Peer peer, Role role, long deadline) {
         calls.eventually(deadline, peer.id().node() + " to learn that it is " + role, () -> {
             boolean knows = calls.statusOf(shard, peer.address())
                     .filter(status -> isAtLeast(status, peer, role))
                     .isPresent();
             if (!knows) {
+                joining.check(calls.findLeader(shard, List.of()), peer);
                 throw new AdminException("BEHIND", peer.id().node() + " does not know yet that it is " + role);
             }
             return ClusterCalls.none();
@@ -267,13 +291,26 @@ final class MemberChanges {
         return DescriptorJson.readDescriptor(leaderStatus.path("descriptor"));
     }
 
-    private void noteMembers(ShardId shard, long deadline) {
-        JsonNode leader = leader(shard);
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("generation", leader.path("generation").asLong());
-        arguments.set("peers", leader.path("peers"));
-        calls.onLeader(MetadataShard.ID, "shards.members", arguments, deadline);
+    /**
+     * Copies the leader's members into the metadata. Another caller's later copy may be overwritten by this one, so the members are
+     * read again afterwards, until what was written is current.
+     *
+     * @return the leader's last status
+     */
+    private JsonNode noteMembers(ShardId shard, long deadline) {
+        return calls.eventually(deadline, "the members of shard " + shard + " to be recorded", () -> {
+            JsonNode leader = leader(shard);
+            ObjectNode arguments = ClusterCalls.none()
+                    .put("shard", shard.value())
+                    .put("generation", leader.path("generation").asLong());
+            arguments.set("peers", leader.path("peers"));
+            calls.onLeader(MetadataShard.ID, "shards.members", arguments, deadline);
+            JsonNode after = leader(shard);
+            if (!MemberCondition.membersIn(after).equals(MemberCondition.membersIn(leader))) {
+                throw new AdminException(NodeOperations.CHANGING, "the members of shard " + shard + " keep changing");
+            }
+            return after;
+        });
     }
 
     /**
@@ -281,45 +318,72 @@ final class MemberChanges {
      * majority.
      */
     void remove(ShardId shard, NodeId node) {
+        remove(asFound(shard), node);
+    }
+
+    /** The same under a condition; returns the expected members with this change. */
+    ShardMembers remove(MemberCondition condition, NodeId node) {
         long deadline = calls.deadline();
-        JsonNode first = leader(shard);
+        ShardId shard = condition.shard();
         // before anything changes: that there is no such node is a refusal
-        Peer known = member(first, node)
+        Peer known = condition
+                .expected()
+                .on(node)
                 .or(() -> registered(node, deadline))
                 .orElseThrow(() -> new AdminException("UNKNOWN_PEER", "the cluster has no node " + node));
-        JsonNode leader = member(first, node).isPresent() ? first : awaitInOrOut(shard, known, deadline);
-        Optional<Peer> leaving = member(leader, node);
-        if (leaving.isPresent()) {
-            List<Peer> staying = ClusterCalls.members(leader).stream()
-                    .filter(peer -> peer.role().votes() && !peer.id().node().equals(node))
-                    .toList();
-            checkQuorum(shard, leader, leaving.get(), staying, deadline);
-            handOver(shard, leaving.get(), staying, deadline);
-            calls.onLeader(shard, "peer.remove", removalOf(shard, leaving.get().id()), deadline);
-        } else {
-            progress.accept("node " + node + " is no member of shard " + shard);
-        }
+        JsonNode before = calls.eventually(deadline, "removal of " + node, () -> takeOut(condition, known, deadline));
         // also where it is no member (any more): a removal that was broken off before this goes on here
-        noteMembers(shard, deadline);
-        forget(descriptorOf(leader), node, leaving.orElse(known).address());
+        JsonNode after = noteMembers(shard, deadline);
+        if (member(after, node).isPresent()) {
+            throw new AdminException(
+                    ShardMembers.CHANGED,
+                    "another caller added node " + node + " to shard " + shard
+                            + " while it was being removed; it is a member and keeps its data");
+        }
+        ObjectNode close = DescriptorJson.write(descriptorOf(before))
+                .put(NodeOperations.ABSENT_AT, after.path("committedIndex").asLong());
+        forget(shard, close, member(before, node).orElse(known));
+        return condition.expected().without(node);
     }
 
     /**
-     * Who is being let in, or given a vote, is in no list of members; but the leader confirms no removal until that has ended.
+     * One attempt: the removal is conditional on the members whose quorum was checked.
      *
-     * So it is asked to remove a life of that node that never was, which takes out nobody who has just got in.
-     *
-     * @return the leader's status behind that: with the peer as a member, or without it
+     * @return the leader's status before the removal
      */
-    private JsonNode awaitInOrOut(ShardId shard, Peer peer, long deadline) {
-        long other = peer.id().incarnation().value() == 1 ? 2 : 1;
-        PeerId nobody = new PeerId(peer.id().node(), new Incarnation(other));
-        calls.onLeader(shard, "peer.remove", removalOf(shard, nobody), deadline);
-        return leader(shard);
-    }
-
-    private static ObjectNode removalOf(ShardId shard, PeerId peer) {
-        return ClusterCalls.none().put("shard", shard.value()).put("peer", peer.toString());
+    private JsonNode takeOut(MemberCondition condition, Peer known, long deadline) {
+        ShardId shard = condition.shard();
+        NodeId node = known.id().node();
+        JsonNode first = leader(shard);
+        JsonNode leader = condition.checkRemoval(first, node).on(node).isPresent()
+                ? first
+                : JoiningPeer.awaitInOrOut(calls, shard, known, deadline);
+        ShardMembers seen = condition.checkRemoval(leader, node);
+        Optional<Peer> leaving = seen.on(node);
+        if (leaving.isEmpty()) {
+            progress.accept("node " + node + " is no member of shard " + shard);
+            return leader;
+        }
+        List<Peer> staying = ClusterCalls.members(leader).stream()
+                .filter(peer -> peer.role().votes() && !peer.id().node().equals(node))
+                .toList();
+        checkQuorum(shard, leader, leaving.get(), staying, deadline);
+        handOver(shard, leaving.get(), staying, deadline);
+        ObjectNode removal = ClusterCalls.none()
+                .put("shard", shard.value())
+                .put("peer", leaving.get().id().toString());
+        MemberCondition.write(removal, seen);
+        try {
+            calls.eventually(deadline, "'peer.remove' on the leader of " + shard, () -> {
+                JsonNode heir = calls.findLeader(shard, List.of());
+                condition.withMembers(seen).checkRemoval(heir, node);
+                return calls.call(
+                        heir.path("address").asText(), "peer.remove", removal, ClusterCalls.remaining(deadline));
+            });
+        } catch (AdminException e) {
+            throw MemberCondition.retried(e);
+        }
+        return leader;
     }
 
     /** What speaks against a voter may pass: one that was just opened applies its log again, and hears of its leader soon. */
@@ -362,12 +426,12 @@ final class MemberChanges {
         return Optional.empty();
     }
 
-    private void forget(ShardDescriptor shard, NodeId node, String address) {
+    private void forget(ShardId shard, ObjectNode close, Peer peer) {
         try {
-            calls.callChecked(address, "shard.close", DescriptorJson.write(shard), STEP);
+            calls.callChecked(peer.address(), "shard.close", close, STEP);
         } catch (AdminException e) {
             progress.accept(
-                    "the data of shard " + shard.shard() + " on " + node + " was not deleted: " + e.getMessage());
+                    "the data of shard " + shard + " on " + peer.id().node() + " was not deleted: " + e.getMessage());
         }
     }
 }

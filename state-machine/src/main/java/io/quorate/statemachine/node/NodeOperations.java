@@ -21,6 +21,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.ReadConsistency;
@@ -63,6 +64,9 @@ final class NodeOperations implements AdminHandler {
 
     /** Operations that a node answers for callers of any cluster: the answer names its own, and the caller compares. */
     static final Set<String> FOR_ANY_CLUSTER = Set.of("hello", "status");
+
+    /** The argument of {@code shard.close} that gives a committed index at which the node was not a member. */
+    static final String ABSENT_AT = "absentAt";
 
     private final LocalNode node;
     private final ApplicationCatalog applications;
@@ -270,7 +274,7 @@ final class NodeOperations implements AdminHandler {
         for (HostedShard shard : node.host().map(RatisShardHost::all).orElse(List.of())) {
             ShardDescriptor descriptor = shard.descriptor();
             if (all || wanted.contains(descriptor.shard().value())) {
-                ObjectNode replica = DescriptorJson.write(descriptor, shard.status());
+                ObjectNode replica = DescriptorJson.write(descriptor, shard.status()).put(MemberCondition.SUPPORTED, true);
                 shard.objects()
                         .tiering()
                         .ifPresent(policy -> replica.put(
@@ -335,6 +339,10 @@ final class NodeOperations implements AdminHandler {
     private JsonNode closeShard(JsonNode arguments) {
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
         ShardId shard = descriptor.shard();
+        if (arguments.has(ABSENT_AT)) {
+            shards().find(shard)
+                    .ifPresent(replica -> checkNotReadmitted(replica, arguments.path(ABSENT_AT).asLong()));
+        }
         try {
             shards().remove(descriptor);
         } catch (IOException e) {
@@ -343,18 +351,41 @@ final class NodeOperations implements AdminHandler {
         return DescriptorJson.object().put("removed", shard.value());
     }
 
-    /** {@code {shard, peer, told?}}, with the LSNs of the skipped entries that the peer was told of. */
+    /** A replica that is a member by a configuration after its removal has been added again, and its data is needed. */
+    private static void checkNotReadmitted(HostedShard replica, long absentAt) {
+        LogStatus status = replica.status();
+        if (status.appliedIndex() > absentAt
+                && status.peers().stream().anyMatch(peer -> peer.id().equals(status.self()))) {
+            throw new AdminException(
+                    ShardMembers.CHANGED,
+                    "node " + status.self().node() + " has been added to shard "
+                            + replica.descriptor().shard() + " again");
+        }
+    }
+
+    /** {@code {shard, peer, told?, expected?}}, with the LSNs of the skipped entries that the peer was told of. */
     private JsonNode putPeer(JsonNode arguments) {
         Peer peer = DescriptorJson.readPeer(arguments.path("peer"));
         HostedShard shard = shard(arguments);
         EntryOperations.checkTold(shards(), shard.descriptor().groupId(), arguments.path("told"));
-        await("change of members", shard.membership().put(peer, timeout(arguments)));
+        Duration timeout = timeout(arguments);
+        await(
+                "change of members",
+                MemberCondition.read(arguments, shard.descriptor())
+                        .map(expected -> shard.membership().put(peer, expected, timeout))
+                        .orElseGet(() -> shard.membership().put(peer, timeout)));
         return DescriptorJson.write(peer);
     }
 
     private JsonNode removePeer(JsonNode arguments) {
         PeerId peer = DescriptorJson.parse(() -> PeerId.parse(DescriptorJson.text(arguments, "peer")));
-        await("removal", shard(arguments).membership().remove(peer, timeout(arguments)));
+        HostedShard shard = shard(arguments);
+        Duration timeout = timeout(arguments);
+        await(
+                "removal",
+                MemberCondition.read(arguments, shard.descriptor())
+                        .map(expected -> shard.membership().remove(peer, expected, timeout))
+                        .orElseGet(() -> shard.membership().remove(peer, timeout)));
         return DescriptorJson.object().put("removed", peer.toString());
     }
 
@@ -386,6 +417,7 @@ final class NodeOperations implements AdminHandler {
             case REFUSED -> "REFUSED";
             case PASSING -> "NOT_LEADER";
             case BUSY -> CHANGING;
+            case MEMBERS_CHANGED -> ShardMembers.CHANGED;
             case INDETERMINATE -> "INDETERMINATE";
         };
     }

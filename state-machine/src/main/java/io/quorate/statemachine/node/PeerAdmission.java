@@ -106,12 +106,12 @@ final class PeerAdmission {
     }
 
     /** Makes a peer a member, in the role that it has here; also where an earlier call for it was broken off and still goes on. */
-    void put(ShardDescriptor shard, Peer peer) {
+    void put(ShardDescriptor shard, Peer peer, JoiningPeer joining) {
         Approach approach = new Approach(shard.shard(), peer);
         int[] seconds = {0};
         Attempts.eventually(approach::until, "'peer.put' on the leader of " + shard.shard(), () -> {
             try {
-                return tryToPut(shard, peer, approach);
+                return tryToPut(shard, peer, approach, joining);
             } catch (AdminException e) {
                 if (e.error().equals(NodeOperations.CHANGING)) {
                     for (int i = 0; i < seconds[0]; i++) {
@@ -123,9 +123,10 @@ final class PeerAdmission {
                 throw e;
             }
         });
+        joining.admitted();
     }
 
-    private JsonNode tryToPut(ShardDescriptor descriptor, Peer peer, Approach approach) {
+    private JsonNode tryToPut(ShardDescriptor descriptor, Peer peer, Approach approach, JoiningPeer joining) {
         ShardId shard = descriptor.shard();
         ObjectNode arguments = ClusterCalls.none().put("shard", shard.value());
         // the leader lets nobody in who was not told of all entries that it knows to be skipped
@@ -136,10 +137,15 @@ final class PeerAdmission {
         arguments.put("timeoutMillis", NodeOperations.MOST_TIMEOUT.toMillis());
         JsonNode leader = calls.findLeader(shard, List.of());
         requireNoDemotion(leader, shard, peer);
+        MemberCondition.write(arguments, joining.check(leader, peer));
         String address = leader.path("address").asText();
-        return calls.watched(
-                () -> calls.call(address, "peer.put", arguments, NodeOperations.MOST_TIMEOUT),
-                () -> approach.watch(address));
+        try {
+            return calls.watched(
+                    () -> calls.call(address, "peer.put", arguments, NodeOperations.MOST_TIMEOUT),
+                    () -> approach.watch(address));
+        } catch (AdminException e) {
+            throw MemberCondition.retried(e);
+        }
     }
 
     /** Refuses a peer that the member on its node cannot become. */
@@ -204,10 +210,12 @@ final class PeerAdmission {
     }
 
     /** Waits for a member to have applied the log: its leader looks only at what it has received. */
-    void awaitCaughtUp(ShardId shard, Peer peer) {
+    void awaitCaughtUp(ShardId shard, Peer peer, JoiningPeer joining) {
         Approach approach = new Approach(shard, peer);
         Attempts.eventually(approach::until, peer.id().node() + " to catch up", () -> {
-            OptionalLong behind = approach.look(calls.leader(shard, calls.deadline()));
+            JsonNode leader = calls.leader(shard, calls.deadline());
+            joining.check(leader, peer);
+            OptionalLong behind = approach.look(leader);
             if (behind.isEmpty() || behind.getAsLong() > CLOSE_ENTRIES) {
                 throw new AdminException(
                         "BEHIND",

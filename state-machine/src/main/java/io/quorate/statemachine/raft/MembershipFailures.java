@@ -74,6 +74,13 @@ final class MembershipFailures {
         return indeterminate(what, cause);
     }
 
+    /** Whether Ratis refused a change before it began, as it does if the configuration is not the one that the request names. */
+    static boolean lostComparison(Throwable failure) {
+        return unwrapped(failure) instanceof MembershipException known
+                && known.fate() == Fate.REFUSED
+                && known.getCause() instanceof SetConfigurationException;
+    }
+
     static Throwable unwrapped(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

@@ -159,6 +159,10 @@ final class RaftView implements GroupView {
                 .orElse(List.of());
     }
 
+    static Set<Peer> peersOf(RaftConfiguration configuration) {
+        return Set.copyOf(read(configuration).peers().values());
+    }
+
     /** Ratis does not change a configuration, but puts another one in its place. */
     private Known known(RaftServer.Division division) {
         RaftConfiguration latest = division.getRaftConf();

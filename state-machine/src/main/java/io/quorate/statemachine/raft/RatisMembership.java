@@ -10,8 +10,11 @@ import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +76,48 @@ final class RatisMembership implements Membership, Candidacy.Elections {
     @Override
     public CompletableFuture<Void> put(Peer peer, Duration timeout) {
         return onSettled(now -> promoting.get() ? busy() : put(now, peer, timeout));
+    }
+
+    @Override
+    public CompletableFuture<Void> put(Peer peer, Set<Peer> expected, Duration timeout) {
+        Set<Peer> result = without(expected, peer.id());
+        result.add(peer);
+        return onExpected(expected, result, now -> put(now, peer, timeout));
+    }
+
+    @Override
+    public CompletableFuture<Void> remove(PeerId peer, Set<Peer> expected, Duration timeout) {
+        return onExpected(expected, without(expected, peer), now -> remove(now, peer, timeout));
+    }
+
+    private static Set<Peer> without(Collection<Peer> members, PeerId peer) {
+        Set<Peer> rest = new HashSet<>(members);
+        rest.removeIf(member -> member.id().equals(peer));
+        return rest;
+    }
+
+    /** Ratis compares again when it starts the change. A change that loses there is busy, so that its repetition is compared here. */
+    private CompletableFuture<Void> onExpected(
+            Set<Peer> expected, Set<Peer> result, Function<RaftConfiguration, CompletableFuture<Void>> change) {
+        return onSettled(now -> {
+            Set<Peer> members = RaftView.peersOf(now);
+            if (promoting.get()) {
+                return busy();
+            }
+            if (!members.equals(expected) && !members.equals(result)) {
+                return CompletableFuture.failedFuture(changed(expected, members));
+            }
+            return change.apply(now)
+                    .exceptionallyCompose(failure -> MembershipFailures.lostComparison(failure)
+                                    && !members.equals(Set.copyOf(view.peers()))
+                            ? busy()
+                            : CompletableFuture.failedFuture(failure));
+        });
+    }
+
+    private static MembershipException changed(Set<Peer> expected, Set<Peer> members) {
+        return new MembershipException(
+                Fate.MEMBERS_CHANGED, "the members are " + members + ", and the change expects " + expected);
     }
 
     /** The configuration is read before anything is decided by it, so that a change in between fails the comparison. */
@@ -152,15 +197,18 @@ final class RatisMembership implements Membership, Candidacy.Elections {
             return busy();
         }
         long deadline = System.nanoTime() + timeout.toNanos();
+        Set<Peer> others = without(RaftView.peersOf(now), voter.id());
         return CompletableFuture.completedFuture(now) // so that it ends also where the first step throws
                 .thenCompose(observing -> remove(observing, voter.id(), timeout))
-                .thenCompose(out -> letBackIn(voter, Duration.ofNanos(deadline - System.nanoTime())))
+                .thenCompose(out -> letBackIn(voter, others, Duration.ofNanos(deadline - System.nanoTime())))
                 .whenComplete((in, failure) -> promoting.set(false));
     }
 
-    private CompletableFuture<Void> letBackIn(Peer voter, Duration timeout) {
+    private CompletableFuture<Void> letBackIn(Peer voter, Set<Peer> others, Duration timeout) {
         senders.expectBack(RaftView.toRaftPeer(voter).getId());
-        return onSettled(now -> put(now, voter, timeout))
+        return onSettled(now -> RaftView.peersOf(now).equals(others)
+                        ? put(now, voter, timeout)
+                        : CompletableFuture.failedFuture(changed(others, RaftView.peersOf(now))))
                 .exceptionallyCompose(
                         failure -> CompletableFuture.failedFuture(MembershipFailures.ofReturn(voter.id(), failure)));
     }

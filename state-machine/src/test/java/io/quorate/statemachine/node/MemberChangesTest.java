@@ -118,6 +118,7 @@ class MemberChangesTest {
                     removals.add(node);
                 }
                 Optional.ofNullable(outcomes.poll()).ifPresent(Runnable::run);
+                peers.removeIf(peer -> arguments.contains("\"peer\":\"" + peer.id() + "\""));
                 yield DescriptorJson.object();
             }
             case "shard.close" -> {
@@ -324,6 +325,31 @@ class MemberChangesTest {
 
         assertThat(refusals).containsExactly("QUORUM_WOULD_BE_LOST");
         assertThat(removals).containsExactly("n1");
+    }
+
+    /** These nodes do not say that they compare members, as those of the first release do not. */
+    @Test
+    void anExplicitConditionIsRefusedByALeaderThatCannotEnforceIt() {
+        MemberChanges changes = new MemberChanges(calls, PATIENCE, line -> {});
+        MemberCondition condition = new MemberCondition(changes.members(SHARD), MemberCondition.Scope.MEMBERS_AT_LEADER);
+
+        assertThatThrownBy(() -> changes.remove(condition, new NodeId("n3")))
+                .isInstanceOfSatisfying(
+                        AdminException.class, e -> assertThat(e.error()).isEqualTo("UNSUPPORTED"));
+        assertThat(removals).isEmpty();
+    }
+
+    @Test
+    void aRemovalChecksTheQuorumAgainIfTheMembersChangeBeforeIt() {
+        troubles.put("n2", replica -> replica.put("problem", "its disk is full"));
+        leader = "n3";
+        peers.set(1, peers.get(1).withRole(Role.OBSERVER));
+        outcomes.add(() -> {
+            peers.set(1, peers.get(1).withRole(Role.VOTER));
+            throw new AdminException(ShardMembers.CHANGED, "as told");
+        });
+
+        assertThatThrownBy(this::removeFirst).hasMessageContaining("2 voters, of which 1 is well");
     }
 
     @Test

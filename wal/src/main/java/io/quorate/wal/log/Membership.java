@@ -3,6 +3,7 @@ package io.quorate.wal.log;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -21,6 +22,25 @@ public interface Membership {
      * that could let it in.
      */
     CompletableFuture<Void> remove(PeerId peer, Duration timeout);
+
+    /**
+     * As {@link #put(Peer, Duration)}, but only if the members are the expected ones, or already those that this change leads to. The
+     * comparison is atomic with the change; if it fails, the fate is {@link MembershipException.Fate#MEMBERS_CHANGED}. The default
+     * refuses every call.
+     */
+    default CompletableFuture<Void> put(Peer peer, Set<Peer> expected, Duration timeout) {
+        return unconditionalOnly();
+    }
+
+    /** As {@link #remove(PeerId, Duration)}, under the condition of {@link #put(Peer, Set, Duration)}. */
+    default CompletableFuture<Void> remove(PeerId peer, Set<Peer> expected, Duration timeout) {
+        return unconditionalOnly();
+    }
+
+    private static CompletableFuture<Void> unconditionalOnly() {
+        return CompletableFuture.failedFuture(
+                new MembershipException("this log cannot make a change of members conditional"));
+    }
 
     /** Hands leadership to a voter; completes when that one leads. */
     CompletableFuture<Void> transferLeadership(PeerId target, Duration timeout);

@@ -15,7 +15,9 @@ public final class MembershipException extends RuntimeException {
         /** It was not begun, since another one is under way, which ends by itself; that may be an earlier try of the same. */
         BUSY,
         /** It may have come about, or may still: look at the members and the leader before trying again. */
-        INDETERMINATE
+        INDETERMINATE,
+        /** It was not begun, because it was conditional on other members than the shard has. */
+        MEMBERS_CHANGED
     }
 
     private final Fate fate;

@@ -1,0 +1,142 @@
+package io.quorate.statemachine.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Generation;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a caller expects of a shard's members while it changes one of them. Each attempt compares the leader's status with the
+ * expectation, and then sends what it saw, which the leader compares again atomically with the change.
+ *
+ * <p>A leader of an older version ignores what is sent. Only the first comparison applies there, unless the scope refuses such a
+ * leader.
+ */
+record MemberCondition(ShardMembers expected, Scope scope) {
+    /** The field of a replica's status by which a node says that it compares. */
+    static final String SUPPORTED = "comparesMembers";
+
+    private static final String FIELD = "expected";
+
+    /** How much must stay as expected. */
+    enum Scope {
+        /** Only the shard's generation: the caller decides again if other members change. */
+        GENERATION,
+        /** All other members. */
+        MEMBERS,
+        /** All other members, and the leader must be one that compares. */
+        MEMBERS_AT_LEADER
+    }
+
+    /** The members in a shard's status. */
+    static ShardMembers membersIn(JsonNode status) {
+        ShardDescriptor shard = DescriptorJson.readDescriptor(status.path("descriptor"));
+        return new ShardMembers(shard.shard(), shard.generation(), Set.copyOf(ClusterCalls.members(status)));
+    }
+
+    ShardId shard() {
+        return expected.shard();
+    }
+
+    /** A condition on exactly these members, which asks as much of the leader as this one does. */
+    MemberCondition withMembers(ShardMembers members) {
+        return new MemberCondition(members, scope == Scope.GENERATION ? Scope.MEMBERS : scope);
+    }
+
+    /**
+     * Checks everything but the member on the node that is being changed.
+     *
+     * @return the members that the leader has
+     */
+    ShardMembers checkOthers(JsonNode leader, NodeId node) {
+        ShardMembers seen = membersIn(leader);
+        if (scope == Scope.MEMBERS_AT_LEADER && !leader.path(SUPPORTED).asBoolean()) {
+            throw new AdminException(
+                    "UNSUPPORTED",
+                    "the leader of shard " + shard() + " at " + leader.path("address").asText()
+                            + " runs a version that cannot make a change of members conditional; upgrade it");
+        }
+        boolean holds = scope == Scope.GENERATION
+                ? seen.generation().equals(expected.generation())
+                : seen.without(node).equals(expected.without(node));
+        if (!holds) {
+            throw changed(expected, seen);
+        }
+        return seen;
+    }
+
+    /** Checks that the node may be removed: it is the member that was expected, or it is gone already. */
+    ShardMembers checkRemoval(JsonNode leader, NodeId node) {
+        ShardMembers seen = checkOthers(leader, node);
+        if (scope != Scope.GENERATION && seen.on(node).isPresent() && !seen.equals(expected)) {
+            throw changed(expected, seen);
+        }
+        return seen;
+    }
+
+    static AdminException changed(ShardMembers expected, ShardMembers seen) {
+        if (!expected.generation().equals(seen.generation())) {
+            return recreated(seen.shard(), expected.generation(), seen.generation());
+        }
+        return changed(seen.shard(), expected.roles(), seen.roles());
+    }
+
+    static AdminException changed(ShardId shard, Map<NodeId, Role> expected, Map<NodeId, Role> seen) {
+        String difference = expected.equals(seen)
+                ? "one of " + ShardMembers.describe(seen) + " has another incarnation or address"
+                : "they are " + ShardMembers.describe(seen) + ", not " + ShardMembers.describe(expected);
+        return new AdminException(
+                ShardMembers.CHANGED,
+                "the members of shard " + shard + " were changed by another caller: " + difference
+                        + "; check that this change is still wanted before you repeat it");
+    }
+
+    private static AdminException recreated(ShardId shard, Generation expected, Generation seen) {
+        return new AdminException(
+                ShardMembers.CHANGED,
+                "shard " + shard + " was removed and created again: it has generation " + seen + ", not " + expected);
+    }
+
+    /** Turns the leader's refusal into an error that is retried, so that the next attempt decides by the new members. */
+    static AdminException retried(AdminException failure) {
+        return failure.error().equals(ShardMembers.CHANGED)
+                ? new AdminException("CONFLICT", failure.getMessage(), failure)
+                : failure;
+    }
+
+    /** Makes the arguments of {@code peer.put} or {@code peer.remove} conditional on these members. */
+    static ObjectNode write(ObjectNode arguments, ShardMembers members) {
+        ObjectNode condition =
+                arguments.putObject(FIELD).put("generation", members.generation().value());
+        condition.putArray("peers");
+        members.peers().forEach(peer -> condition.withArray("/peers").add(DescriptorJson.write(peer)));
+        return arguments;
+    }
+
+    /**
+     * The members that a call expects; empty if it is unconditional, as those of older clients are.
+     *
+     * @throws AdminException {@code MEMBERS_CHANGED} if the call is for another generation of the shard
+     */
+    static Optional<Set<Peer>> read(JsonNode arguments, ShardDescriptor shard) {
+        if (!arguments.has(FIELD)) {
+            return Optional.empty();
+        }
+        JsonNode condition = arguments.path(FIELD);
+        Generation generation = DescriptorJson.parse(
+                () -> new Generation(condition.path("generation").asLong()));
+        if (!generation.equals(shard.generation())) {
+            throw recreated(shard.shard(), generation, shard.generation());
+        }
+        return Optional.of(new HashSet<>(ClusterCalls.members(condition)));
+    }
+}
