@@ -35,6 +35,9 @@ final class ClusterOptions {
     /** Where no node answers at all, an address is wrong more often than all nodes are about to start. */
     private static final Duration REACH = Duration.ofSeconds(3);
 
+    /** How long a command that has failed waits for each node to say why. */
+    private static final Duration DIAGNOSIS = Duration.ofSeconds(1);
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -78,6 +81,9 @@ final class ClusterOptions {
 
     /** The cluster that each list of addresses led to, so that all connections of one command go to the same. */
     private final Map<List<String>, Supplier<Optional<ClusterId>>> bindings = new ConcurrentHashMap<>();
+
+    /** The shard for which a client was made last. */
+    private volatile Optional<ShardId> used = Optional.empty();
 
     /** Nodes to ask first. */
     List<String> servers() {
@@ -146,6 +152,26 @@ final class ClusterOptions {
         return admin(progress, admin -> admin.find(shard));
     }
 
+    /** Adds what the nodes report to the failure of a read or write, since a client learns only that there is no leader. */
+    CommandFailure explained(CommandFailure failure) {
+        boolean unanswered = failure.code() == ExitCode.UNAVAILABLE || failure.code() == ExitCode.INDETERMINATE;
+        if (!unanswered || used.isEmpty() || failure.getCause() instanceof AdminException) {
+            return failure;
+        }
+        List<String> problems;
+        try {
+            problems = admin(line -> {}, DIAGNOSIS, admin -> admin.problems(used.get()));
+        } catch (CommandFailure undiagnosed) {
+            return failure; // the first failure is the one to report
+        }
+        return problems.isEmpty()
+                ? failure
+                : new CommandFailure(
+                        failure.code(),
+                        failure.getMessage() + "; the nodes report: " + Failures.plain(String.join("; ", problems)),
+                        failure);
+    }
+
     /** How long a command may take. */
     Duration timeout() {
         return timeout == null ? PATIENCE : timeout;
@@ -158,6 +184,7 @@ final class ClusterOptions {
 
     /** The same with another patience. */
     QuorateClient client(ShardDescriptor shard, Duration patience) {
+        used = Optional.of(shard.shard());
         Set<String> seeds = new LinkedHashSet<>(servers);
         shard.peers().stream().map(Peer::address).forEach(seeds::add);
         return client(seeds, Optional.of(shard.cluster()), patience);

@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.quorate.statemachine.node.ClusterLook;
+import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -38,7 +39,7 @@ record ClusterSummary(
         HEALTHY(ExitCode.OK),
         /** All shards serve, but a node is down, or a replica has a problem. */
         DEGRADED(ExitCode.PARTLY),
-        /** A shard takes no writes, or nobody answers. */
+        /** A shard takes no writes, the metadata cannot be read, or no node answers. */
         DOWN(ExitCode.UNAVAILABLE),
         NOT_INITIALISED(ExitCode.UNAVAILABLE);
 
@@ -93,6 +94,12 @@ record ClusterSummary(
                 + (problems.isEmpty() ? "" : ": " + String.join("; ", problems));
     }
 
+    /** Why a node that answers serves no shard: the cluster removed it, or it cannot begin to serve. */
+    static Optional<String> outOfService(JsonNode node) {
+        return Optional.ofNullable(node.path("dismissed").textValue())
+                .or(() -> Optional.ofNullable(node.path("problem").textValue()));
+    }
+
     /** Judges one look at a cluster. */
     private static final class Judge {
         private static final int NAMED = 4;
@@ -131,7 +138,9 @@ record ClusterSummary(
                     .toList();
             List<String> problems = problems(shards, stopped);
             return new ClusterSummary(
-                    !stopped.isEmpty() ? State.DOWN : problems.isEmpty() ? State.HEALTHY : State.DEGRADED,
+                    !stopped.isEmpty() || !hasMetadata()
+                            ? State.DOWN
+                            : problems.isEmpty() ? State.HEALTHY : State.DEGRADED,
                     Optional.of(cluster),
                     names,
                     up.size(),
@@ -139,6 +148,11 @@ record ClusterSummary(
                     (int) shards.stream().filter(ShardCondition::whole).count(),
                     shards.size(),
                     problems);
+        }
+
+        /** Without the metadata there may be nodes and shards that no answer has named. */
+        private boolean hasMetadata() {
+            return look.registered().isPresent() && look.shards().isPresent();
         }
 
         private void name(JsonNode at, String peer) {
@@ -156,6 +170,11 @@ record ClusterSummary(
                 astray.add(place + " is part of another cluster, " + its.asText());
             } else if (!its.isTextual() && known.contains(name)) {
                 astray.add(place + " has lost its disk, and is no part of the cluster any more");
+            } else if (outOfService(node).isPresent()) {
+                if (look.registered().isEmpty()
+                        || names.containsKey(node.path("address").asText())) {
+                    astray.add(place + " serves nothing: " + outOfService(node).get());
+                }
             } else if (its.isTextual() && up.add(name)) {
                 known.add(name);
                 for (JsonNode replica : node.path("shards")) {
@@ -229,10 +248,33 @@ record ClusterSummary(
             if (!ofReplicas.isEmpty()) {
                 problems.add(names(ofReplicas));
             }
-            if (!problems.isEmpty() && stopped.isEmpty()) {
+            List<String> unopened = unopened(shards);
+            if (!unopened.isEmpty()) {
+                problems.add(names(unopened));
+            }
+            if (!hasMetadata()) {
+                problems.add("the cluster's metadata cannot be read"
+                        + (replicas.containsKey(ShardId.METADATA.value())
+                                ? ""
+                                : ": no node that answers holds it; add one that does to --server"));
+            } else if (!problems.isEmpty() && stopped.isEmpty()) {
                 problems.add("all shards serve" + limit(shards));
             }
             return problems;
+        }
+
+        /** Why nodes could not open the shards that lack a replica. */
+        private List<String> unopened(List<ShardCondition> shards) {
+            List<String> reasons = new ArrayList<>();
+            for (ShardCondition shard : shards) {
+                for (JsonNode node : look.nodes()) {
+                    JsonNode why = node.path("unopened").path(shard.shard());
+                    if (why.isTextual() && !shard.whole()) {
+                        reasons.add(shard.shard() + " on " + node.path("node").asText() + ": " + why.asText());
+                    }
+                }
+            }
+            return reasons;
         }
 
         private static String limit(List<ShardCondition> shards) {

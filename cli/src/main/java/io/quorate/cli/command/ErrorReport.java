@@ -47,6 +47,9 @@ final class ErrorReport implements IParameterExceptionHandler, IExecutionExcepti
         }
         List<String> args = root.getParseResult().originalArgs();
         CommandFailure failure = failure(e, line.getErr());
+        for (Object mixin : line.getMixins().values()) {
+            failure = mixin instanceof ClusterOptions cluster ? cluster.explained(failure) : failure;
+        }
         report(line, Commands.wantsJson(line, args), failure.code(), failure.getMessage());
         return failure.code().status();
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
                     + "is wrong.",
             "",
             "Asks every node of the cluster, whichever --server names. Exits with 0 if nothing is wrong, with 7 if all shards serve but a "
-                    + "node does not answer or a replica has a problem or is far behind, with 5 if a shard takes no writes, or there is "
+                    + "node does not answer or a replica has a problem or is far behind, with 5 if a shard takes no writes, the metadata cannot be read, or there is "
                     + "no cluster yet."
         },
         mixinStandardHelpOptions = true,
@@ -96,6 +96,7 @@ final class StatusCommand implements Callable<Integer> {
         text.append(String.format("%-10s %-22s %s", node.path("node").asText(), address, cluster)
                         .stripTrailing())
                 .append(System.lineSeparator());
+        ClusterSummary.outOfService(node).ifPresent(why -> text.append(String.format("  PROBLEM: %s%n", why)));
         for (JsonNode shard : node.path("shards")) {
             text.append(String.format(
                     "  %-18s %-9s epoch %-5d lsn %-10d index %d of %d%s%s%n",

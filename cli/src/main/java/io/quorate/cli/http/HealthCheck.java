@@ -36,7 +36,17 @@ public final class HealthCheck {
      * @param shards what it serves; empty while it is in no cluster
      */
     public void watch(PeerId peer, Supplier<Optional<? extends ShardDirectory>> shards) {
-        watched = Optional.of(new Watched(peer, shards));
+        watch(peer, shards, Optional::empty);
+    }
+
+    /**
+     * The same for a node that can be out of service.
+     *
+     * @param problem why it is, if it is
+     */
+    public void watch(
+            PeerId peer, Supplier<Optional<? extends ShardDirectory>> shards, Supplier<Optional<String>> problem) {
+        watched = Optional.of(new Watched(peer, shards, problem));
     }
 
     /** From now on the node is about to stop. */
@@ -70,7 +80,9 @@ public final class HealthCheck {
             }
         }
         answers.sort(Comparator.comparing(ShardHealth::shard));
-        return new NodeHealth(node, peer(), phase(), answers, unreadable);
+        Optional<String> problem = watched.flatMap(w -> w.problem().get());
+        NodePhase phase = problem.isPresent() ? NodePhase.OUT_OF_SERVICE : phase();
+        return new NodeHealth(node, peer(), phase, answers, unreadable, problem);
     }
 
     private NodePhase phase() {
@@ -83,5 +95,6 @@ public final class HealthCheck {
         return watched.get().shards().get().isPresent() ? NodePhase.SERVING : NodePhase.NOT_IN_A_CLUSTER;
     }
 
-    private record Watched(PeerId peer, Supplier<Optional<? extends ShardDirectory>> shards) {}
+    private record Watched(
+            PeerId peer, Supplier<Optional<? extends ShardDirectory>> shards, Supplier<Optional<String>> problem) {}
 }

@@ -20,20 +20,37 @@ import java.util.TreeMap;
  * @param phase where it is in its life
  * @param shards what it serves, by name
  * @param unreadable shards that could not even be asked, and why
+ * @param problem why the node as a whole is out of service
  */
 public record NodeHealth(
-        NodeId node, Optional<PeerId> peer, NodePhase phase, List<ShardHealth> shards, Map<String, String> unreadable) {
+        NodeId node,
+        Optional<PeerId> peer,
+        NodePhase phase,
+        List<ShardHealth> shards,
+        Map<String, String> unreadable,
+        Optional<String> problem) {
     public NodeHealth {
         Objects.requireNonNull(node, "node");
         Objects.requireNonNull(peer, "peer");
         Objects.requireNonNull(phase, "phase");
         shards = List.copyOf(shards);
         unreadable = new TreeMap<>(unreadable);
+        Objects.requireNonNull(problem, "problem");
+    }
+
+    /** Of a node that is not out of service. */
+    public NodeHealth(
+            NodeId node,
+            Optional<PeerId> peer,
+            NodePhase phase,
+            List<ShardHealth> shards,
+            Map<String, String> unreadable) {
+        this(node, peer, phase, shards, unreadable, Optional.empty());
     }
 
     /** Whether nobody has to do anything. */
     public boolean healthy() {
-        return unreadable.isEmpty() && shards.stream().allMatch(ShardHealth::healthy);
+        return problem.isEmpty() && unreadable.isEmpty() && shards.stream().allMatch(ShardHealth::healthy);
     }
 
     /** Whether it should get traffic. */
@@ -51,6 +68,7 @@ public record NodeHealth(
                 .put("phase", phase.toString())
                 .put("healthy", healthy())
                 .put("ready", ready());
+        problem.ifPresent(why -> root.put("problem", why));
         ArrayNode list = root.putArray("shards");
         shards.forEach(shard -> describe(list.addObject(), shard));
         unreadable.forEach((shard, reason) -> list.addObject()

@@ -5,7 +5,9 @@ public enum NodePhase {
     STARTING("starting"),
     NOT_IN_A_CLUSTER("not-in-a-cluster"),
     SERVING("serving"),
-    DRAINING("draining");
+    DRAINING("draining"),
+    /** The cluster has removed the node, or the node cannot begin to serve. */
+    OUT_OF_SERVICE("out-of-service");
 
     private final String text;
 

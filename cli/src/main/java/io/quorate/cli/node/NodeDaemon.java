@@ -107,7 +107,7 @@ public final class NodeDaemon implements AutoCloseable {
                         config.promoteStandbysAfter()));
         QuorateNode opened = listening("listen", "listen", config.listen(), () -> new QuorateNode(settings));
         node = Optional.of(opened);
-        health.watch(opened.identity().peer(), opened::host);
+        health.watch(opened.identity().peer(), opened::host, opened::problem);
         if (config.servesAnybody()) {
             log.warn(
                     "[{}] whoever reaches {} may administer the cluster and speak as one of its nodes: 'tls.allowAnybody' is set",

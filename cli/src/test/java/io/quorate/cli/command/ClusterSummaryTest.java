@@ -16,6 +16,9 @@ class ClusterSummaryTest {
     private static final String ID = "c-1";
     private static final String LIFE = ".00000000deadbeef";
 
+    private static final String NO_METADATA =
+            "the cluster's metadata cannot be read: no node that answers holds it; add one that does to --server";
+
     private static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
     }
@@ -127,7 +130,8 @@ class ClusterSummaryTest {
         ClusterSummary summary =
                 of(Optional.empty(), Optional.empty(), up(1, replica("orders", 1, 0)), down(2), down(3));
         assertThat(summary.state()).isEqualTo(State.DOWN);
-        assertThat(summary.problems()).containsExactly("n2, n3 do not answer", "orders: " + ShardCondition.NO_LEADER);
+        assertThat(summary.problems())
+                .containsExactly("n2, n3 do not answer", "orders: " + ShardCondition.NO_LEADER, NO_METADATA);
         summary = of(Optional.empty(), Optional.empty(), up(1, replica("orders", 1, 1)), down(2), down(3));
         assertThat(summary.state().code()).as("a leader that has not noticed").isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(summary.problems()).contains("orders: " + ShardCondition.NO_MAJORITY);
@@ -217,6 +221,32 @@ class ClusterSummaryTest {
                         "n3 at 127.0.0.1:7003 has lost its disk, and is no part of the cluster any more")
                 .noneMatch(problem -> problem.contains("does not answer"));
         assertThat(summary.nodesUp()).isEqualTo(1);
+    }
+
+    @Test
+    void withoutTheMetadataItIsNotHealthyHoweverWellTheRestIs() {
+        ClusterSummary alone = of(Optional.empty(), Optional.empty(), up(4));
+        assertThat(alone.state()).isEqualTo(State.DOWN);
+        assertThat(alone.problems()).containsExactly(NO_METADATA);
+
+        ClusterSummary halfRead = of(
+                registered(1, 2, 3),
+                Optional.empty(),
+                up(1, replica("meta", 1, 2)),
+                up(2, replica("meta", 2, 2)),
+                up(3, replica("meta", 3, 2)));
+        assertThat(halfRead.state()).isEqualTo(State.DOWN);
+        assertThat(halfRead.problems()).containsExactly("the cluster's metadata cannot be read");
+    }
+
+    @Test
+    void aNodeThatIsOutOfServiceIsNotUpAndIsAProblemWhileItIsRegistered() {
+        ClusterSummary failed = of(registered(1, 2), shards(), up(1), up(2).put("problem", "read-only disk"));
+        assertThat(failed.state()).isEqualTo(State.DEGRADED);
+        assertThat(failed.problems()).first().isEqualTo("n2 at 127.0.0.1:7002 serves nothing: read-only disk");
+
+        ClusterSummary removed = of(registered(1), shards(), up(1), up(2).put("dismissed", "it was removed"));
+        assertThat(removed.text()).startsWith("cluster c-1: healthy, 1 of 1 node up");
     }
 
     @Test

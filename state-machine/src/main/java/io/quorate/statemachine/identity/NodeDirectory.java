@@ -27,11 +27,13 @@ import java.util.stream.Stream;
  *
  * <p>Holds the files {@code NODE} (who it belongs to), {@code PLACE} (see {@link PlaceFile}) and {@code LOCK} (held while in use; contains
  * the holder's process id).
+ * The empty file {@code REMOVED} marks a node that its cluster has removed.
  * Everything else in it belongs to others. Thread-safe.
  */
 public final class NodeDirectory implements AutoCloseable {
     private static final String NODE = "NODE";
     private static final String LOCK = "LOCK";
+    private static final String REMOVED = "REMOVED";
     /** What may lie in a directory that is formatted: leftovers of a format that was interrupted, and what mkfs puts there. */
     private static final Set<String> NOTHING =
             Set.of(LOCK, NODE + ".tmp", PlaceFile.NAME, PlaceFile.NAME + ".tmp", "lost+found");
@@ -222,6 +224,24 @@ public final class NodeDirectory implements AutoCloseable {
             throw unusable(path, e);
         }
         identity = joined;
+    }
+
+    /**
+     * Records durably that the cluster has removed this node.
+     *
+     * @throws DataDirectoryException if that cannot be written
+     */
+    public void markRemoved() {
+        try {
+            DurableFiles.writeAtomically(path.resolve(REMOVED), ByteBuffer.allocate(0));
+        } catch (DurabilityException e) {
+            throw unusable(path, e);
+        }
+    }
+
+    /** Whether {@link #markRemoved} was called, in this process or an earlier one. */
+    public boolean isRemoved() {
+        return Files.exists(path.resolve(REMOVED));
     }
 
     /** Releases the lock. */

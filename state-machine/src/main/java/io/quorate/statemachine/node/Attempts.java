@@ -49,7 +49,7 @@ final class Attempts {
                         || remaining(deadline.getAsLong()).isZero()) {
                     throw before == null ? e : withReason(e, before);
                 }
-                before = e;
+                before = before == null || hasReason(e) || !hasReason(before) ? e : before;
                 pause(began, what);
             }
         }
@@ -68,11 +68,14 @@ final class Attempts {
 
     /** The last try may have had no time left and say so only: what was said before is why it took so long. */
     private static AdminException withReason(AdminException last, AdminException before) {
-        boolean hasOne =
-                !last.error().equals(AdminClient.NO_ANSWER) && !last.error().equals(AdminClient.UNREACHABLE);
-        return hasOne
+        return hasReason(last)
                 ? last
                 : new AdminException(last.error(), last.getMessage() + "; before that: " + before.getMessage(), last);
+    }
+
+    private static boolean hasReason(AdminException failure) {
+        return !failure.error().equals(AdminClient.NO_ANSWER)
+                && !failure.error().equals(AdminClient.UNREACHABLE);
     }
 
     /** An eighth of the time that it has taken: who waits for long is one of many, or for something that does not come sooner for it. */

@@ -112,6 +112,14 @@ public final class ClusterAdmin implements AutoCloseable {
         return calls.everybody();
     }
 
+    /**
+     * What nodes report that may keep a shard from serving, such as a full disk, one line for each. Needs no leader; nodes that do not
+     * answer are left out.
+     */
+    public List<String> problems(ShardId shard) {
+        return calls.problems(shard);
+    }
+
     /** Whether calls changed something so far, or may have: false where nothing that changes was sent, or all of it was refused. */
     public boolean mayHaveChanged() {
         return calls.mayHaveChanged();

@@ -202,7 +202,7 @@ final class ClusterCalls implements AutoCloseable {
         }
     }
 
-    private static Optional<JsonNode> replica(JsonNode status, ShardId shard) {
+    static Optional<JsonNode> replica(JsonNode status, ShardId shard) {
         for (JsonNode replica : status.path("shards")) {
             if (replica.path("shard").asText().equals(shard.value())) {
                 return Optional.of(replica);
@@ -251,8 +251,20 @@ final class ClusterCalls implements AutoCloseable {
             tell(failure.getMessage());
             silent.append(silent.isEmpty() ? ": " : "; ").append(failure.getMessage());
         });
+        NodeProblems.of(walk.statuses().values(), shard).forEach(problem -> {
+            tell(problem);
+            silent.append(silent.isEmpty() ? ": " : "; ").append(problem);
+        });
         return new AdminException(
                 "NO_LEADER", "shard " + shard + " has no leader that can be reached, asked " + asked + silent);
+    }
+
+    /** What the nodes that can be found say is wrong with a shard. */
+    List<String> problems(ShardId shard) {
+        NodeWalk walk = walk(shard);
+        walk.find(starts(), (address, status) -> Optional.empty());
+        walk.find(registered(walk), (address, status) -> Optional.empty());
+        return NodeProblems.of(walk.statuses().values(), shard);
     }
 
     /** Refuses where it is certain, or all that can be said, that the seeds are parts of no cluster. */

@@ -24,6 +24,11 @@ interface LocalNode {
     /** Why it serves nothing any more: its cluster removed it, or has another process with its identity. */
     Optional<String> dismissal();
 
+    /** Why it has not begun to serve although it is part of a cluster. */
+    default Optional<String> startFailure() {
+        return Optional.empty();
+    }
+
     /**
      * Makes it part of a cluster; a repetition is a no-op.
      *

@@ -250,7 +250,8 @@ final class MemberChanges {
                         "node " + node + " is no member of shard " + shard
                                 + "; 'quorate peers add' makes it one, and goes on with a promotion that broke off"));
         PeerAdmission.checkSame(shard, peer, peer.withRole(Role.VOTER));
-        MemberCondition asFound = new MemberCondition(MemberCondition.membersIn(leader), MemberCondition.Scope.GENERATION);
+        MemberCondition asFound =
+                new MemberCondition(MemberCondition.membersIn(leader), MemberCondition.Scope.GENERATION);
         JoiningPeer joining = new JoiningPeer(calls, asFound, node);
         catchUp(descriptorOf(leader), peer, joining);
         giveVote(descriptorOf(leader), peer, joining);

@@ -62,7 +62,8 @@ record MemberCondition(ShardMembers expected, Scope scope) {
         if (scope == Scope.MEMBERS_AT_LEADER && !leader.path(SUPPORTED).asBoolean()) {
             throw new AdminException(
                     "UNSUPPORTED",
-                    "the leader of shard " + shard() + " at " + leader.path("address").asText()
+                    "the leader of shard " + shard() + " at "
+                            + leader.path("address").asText()
                             + " runs a version that cannot make a change of members conditional; upgrade it");
         }
         boolean holds = scope == Scope.GENERATION
@@ -115,8 +116,9 @@ record MemberCondition(ShardMembers expected, Scope scope) {
 
     /** Makes the arguments of {@code peer.put} or {@code peer.remove} conditional on these members. */
     static ObjectNode write(ObjectNode arguments, ShardMembers members) {
-        ObjectNode condition =
-                arguments.putObject(FIELD).put("generation", members.generation().value());
+        ObjectNode condition = arguments
+                .putObject(FIELD)
+                .put("generation", members.generation().value());
         condition.putArray("peers");
         members.peers().forEach(peer -> condition.withArray("/peers").add(DescriptorJson.write(peer)));
         return arguments;

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisShardHost;
@@ -15,6 +16,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.store.StateDigest;
+import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -27,6 +29,7 @@ import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -46,6 +49,7 @@ import org.slf4j.LoggerFactory;
  * one line and cut, so that no caller can write lines of its own there. Called by threads that may block.
  */
 final class NodeOperations implements AdminHandler {
+    private static final Logger log = LoggerFactory.getLogger(NodeOperations.class);
     private static final Logger audit = LoggerFactory.getLogger("io.quorate.audit");
     private static final ObjectMapper JSON = new ObjectMapper();
     /** What a control character, or one that some viewers take for a line's end, cannot leave as it is. */
@@ -69,6 +73,7 @@ final class NodeOperations implements AdminHandler {
     static final String ABSENT_AT = "absentAt";
 
     private final LocalNode node;
+    private final OpenFailures unopened = new OpenFailures(System::nanoTime);
     private final ApplicationCatalog applications;
     private final Map<String, Function<JsonNode, JsonNode>> reads = new TreeMap<>();
     private final Map<String, Function<JsonNode, JsonNode>> changes = new TreeMap<>();
@@ -164,6 +169,12 @@ final class NodeOperations implements AdminHandler {
             return CompletableFuture.failedFuture(new AdminException("INVALID", "arguments are no JSON", e));
         } catch (AdminException e) {
             return CompletableFuture.failedFuture(e);
+        } catch (UncheckedIOException | DataDirectoryException | StateStoreException | LinkageError e) {
+            log.warn("[{}] '{}' failed", node.identity().node(), operation, e);
+            return CompletableFuture.failedFuture(new AdminException(
+                    "FAILED",
+                    "'" + operation + "' failed on node " + node.identity().node() + ": " + NodeProblems.describe(e),
+                    e));
         }
     }
 
@@ -179,6 +190,7 @@ final class NodeOperations implements AdminHandler {
         ObjectNode answer = DescriptorJson.object();
         answer.set("featureLevels", DescriptorJson.write(VersionSupport.FEATURE_LEVELS));
         node.dismissal().ifPresent(why -> answer.put("dismissed", why));
+        node.startFailure().ifPresent(why -> answer.put(NodeProblems.PROBLEM, why));
         return answer.put("node", self.node().value())
                 .put("peer", self.peer().toString())
                 .put("address", node.address())
@@ -206,9 +218,13 @@ final class NodeOperations implements AdminHandler {
             throw new AdminException(LocalNode.DISMISSED, why);
         });
         return node.host()
-                .orElseThrow(() -> new AdminException(
-                        "NOT_INITIALIZED",
-                        "this node is not part of a cluster yet; run 'quorate init' or 'quorate peers add'"));
+                .orElseThrow(
+                        () -> new AdminException(
+                                "NOT_INITIALIZED",
+                                node.startFailure()
+                                        .map(why -> "node " + node.identity().node() + " " + why)
+                                        .orElse(
+                                                "this node is not part of a cluster yet; run 'quorate init' or 'quorate peers add'")));
     }
 
     /** {@code {peer}}: the cluster removed this node, which serves nothing. */
@@ -268,13 +284,16 @@ final class NodeOperations implements AdminHandler {
     private JsonNode status(JsonNode arguments) {
         ObjectNode answer = (ObjectNode) hello();
         answer.putArray("shards");
+        unopened.current().forEach((shard, why) -> answer.withObjectProperty(NodeProblems.UNOPENED)
+                .put(shard.value(), why));
         boolean all = !arguments.has("shard");
         List<String> wanted = List.of(arguments.path("shard").asText(), MetadataShard.ID.value());
         Set<String> others = new TreeSet<>();
         for (HostedShard shard : node.host().map(RatisShardHost::all).orElse(List.of())) {
             ShardDescriptor descriptor = shard.descriptor();
             if (all || wanted.contains(descriptor.shard().value())) {
-                ObjectNode replica = DescriptorJson.write(descriptor, shard.status()).put(MemberCondition.SUPPORTED, true);
+                ObjectNode replica =
+                        DescriptorJson.write(descriptor, shard.status()).put(MemberCondition.SUPPORTED, true);
                 shard.objects()
                         .tiering()
                         .ifPresent(policy -> replica.put(
@@ -321,10 +340,16 @@ final class NodeOperations implements AdminHandler {
             } else {
                 shards().join(descriptor, ShardRecord.firstStateIn(arguments));
             }
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | UncheckedIOException | IllegalArgumentException | StateStoreException | LinkageError e) {
+            String why = NodeProblems.describe(e);
+            unopened.failed(descriptor.shard(), "cannot be opened: " + why);
             throw new AdminException(
-                    "FAILED", "shard " + descriptor.shard() + " cannot be opened: " + e.getMessage(), e);
+                    "FAILED",
+                    "shard " + descriptor.shard() + " cannot be opened: " + why + " (on node "
+                            + node.identity().node() + ")",
+                    e);
         }
+        unopened.clear(descriptor.shard());
         return DescriptorJson.object().put("opened", descriptor.shard().value());
     }
 
@@ -341,13 +366,15 @@ final class NodeOperations implements AdminHandler {
         ShardId shard = descriptor.shard();
         if (arguments.has(ABSENT_AT)) {
             shards().find(shard)
-                    .ifPresent(replica -> checkNotReadmitted(replica, arguments.path(ABSENT_AT).asLong()));
+                    .ifPresent(replica -> checkNotReadmitted(
+                            replica, arguments.path(ABSENT_AT).asLong()));
         }
         try {
             shards().remove(descriptor);
         } catch (IOException e) {
-            throw new AdminException("FAILED", "shard " + shard + " cannot be removed: " + e.getMessage(), e);
+            throw new AdminException("FAILED", "shard " + shard + " cannot be removed: " + NodeProblems.describe(e), e);
         }
+        unopened.clear(shard);
         return DescriptorJson.object().put("removed", shard.value());
     }
 
@@ -430,7 +457,13 @@ final class NodeOperations implements AdminHandler {
             if (e.getCause() instanceof MembershipException failure) {
                 name = nameOf(failure.fate());
             }
-            throw new AdminException(name, what + ": " + e.getCause().getMessage(), e);
+            throw new AdminException(
+                    name,
+                    what + ": "
+                            + (name.equals("FAILED")
+                                    ? NodeProblems.describe(e.getCause())
+                                    : e.getCause().getMessage()),
+                    e);
         }
     }
 }

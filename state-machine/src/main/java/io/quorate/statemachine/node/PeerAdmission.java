@@ -37,6 +37,8 @@ final class PeerAdmission {
         private long until = calls.deadline();
         private long leastBehind = Long.MAX_VALUE;
         private long mostReceived;
+        /** What the peer last said is wrong with it, as the end of a message; empty if nothing. */
+        private String problem = "";
 
         Approach(ShardId shard, Peer peer) {
             this.shard = shard;
@@ -59,6 +61,8 @@ final class PeerAdmission {
                 progress.accept(node() + " does not say how far it is");
                 return OptionalLong.empty();
             }
+            JsonNode reported = status.get().path(NodeProblems.PROBLEM);
+            problem = reported.isTextual() ? "; it reports: " + reported.asText() : "";
             long applied = status.get().path("appliedIndex").asLong();
             long received = status.get().path("receivedBytes").asLong();
             long committed = leader.path("committedIndex").asLong();
@@ -86,7 +90,8 @@ final class PeerAdmission {
                 throw new AdminException(
                         "INDETERMINATE",
                         node() + " has not come nearer to shard " + shard
-                                + " for a while, and may still become a member; the same command goes on where it is");
+                                + " for a while, and may still become a member; the same command goes on where it is"
+                                + problem);
             }
         }
 
@@ -222,7 +227,7 @@ final class PeerAdmission {
                         peer.id().node()
                                 + (behind.isEmpty()
                                         ? " does not answer, or does not serve shard " + shard
-                                        : " is " + behind.getAsLong() + " entries behind"));
+                                        : " is " + behind.getAsLong() + " entries behind" + approach.problem));
             }
             return ClusterCalls.none();
         });

@@ -52,6 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class QuorateNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateNode.class);
     private static final long RECONCILE_MILLIS = 300;
+    private static final long MAX_START_PAUSE_MILLIS = 5000;
 
     private final NodeConfig config;
     private final String run = UUID.randomUUID().toString();
@@ -74,6 +75,8 @@ public final class QuorateNode implements AutoCloseable {
     /** Why it serves nothing any more. */
     private volatile Optional<String> dismissal = Optional.empty();
 
+    /** Why the last attempt to begin serving failed; empty once one has succeeded. */
+    private volatile Optional<String> startFailure = Optional.empty();
     /** Held while shards are closed for good: not that of this, which calls under way may wait for. */
     private final Object ending = new Object();
 
@@ -118,6 +121,11 @@ public final class QuorateNode implements AutoCloseable {
         }
 
         @Override
+        public Optional<String> startFailure() {
+            return startFailure;
+        }
+
+        @Override
         public void join(ClusterId cluster) {
             QuorateNode.this.join(cluster);
         }
@@ -126,6 +134,7 @@ public final class QuorateNode implements AutoCloseable {
         public void dismiss(String why) {
             // the answer to this very call still has to leave by the server that is given up
             background.execute(() -> QuorateNode.this.dismiss(why));
+            directory.markRemoved(); // without shards it knows no node that it could ask after a restart
         }
     }
 
@@ -194,7 +203,11 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private synchronized void open() throws IOException {
-        if (identity().cluster().isPresent()) {
+        if (directory.isRemoved()) {
+            dismissal = Optional.of(NodeRecord.textOfRemoved(identity().peer()));
+            log.error("[{}] {}", config.node(), dismissal.get());
+            serveOperators();
+        } else if (identity().cluster().isPresent()) {
             serve(identity().cluster().get());
         } else {
             serveOperators();
@@ -233,6 +246,11 @@ public final class QuorateNode implements AutoCloseable {
         return dismissal;
     }
 
+    /** Why this node serves no shard although it has joined a cluster: its {@link #dismissal}, or a failure that it keeps retrying. */
+    public Optional<String> problem() {
+        return dismissal.or(() -> startFailure);
+    }
+
     private void serve(ClusterId cluster) throws IOException {
         HostConfig hosting = new HostConfig(
                 cluster,
@@ -263,14 +281,14 @@ public final class QuorateNode implements AutoCloseable {
             throw new AdminException(LocalNode.DISMISSED, why);
         });
         directory.join(cluster);
-        if (host != null) {
+        if (host != null || startFailure.isPresent()) {
             return;
         }
         // the answer to this very call still has to leave by the server that is given up
-        background.execute(this::beginServing);
+        background.execute(() -> beginServing(RECONCILE_MILLIS));
     }
 
-    private synchronized void beginServing() {
+    private synchronized void beginServing(long pauseMillis) {
         if (host != null || closed) {
             return;
         }
@@ -280,6 +298,7 @@ public final class QuorateNode implements AutoCloseable {
                 waiting.shutdownNow().awaitTermination();
             }
             serve(identity().cluster().orElseThrow());
+            startFailure = Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException | Error e) { // nobody else would begin again
@@ -288,7 +307,19 @@ public final class QuorateNode implements AutoCloseable {
                 return;
             }
             log.error("[{}] cannot serve as part of its cluster; tried again", config.node(), e);
-            background.schedule(this::beginServing, RECONCILE_MILLIS, TimeUnit.MILLISECONDS);
+            startFailure = Optional.of("cannot begin to serve: " + NodeProblems.describe(e));
+            long next = Math.min(2 * pauseMillis, MAX_START_PAUSE_MILLIS);
+            background.schedule(() -> beginServing(next), pauseMillis, TimeUnit.MILLISECONDS);
+            explainStartFailure();
+        }
+    }
+
+    /** Answers operators until the next attempt, so that their commands can name the cause. */
+    private void explainStartFailure() {
+        try {
+            serveOperators();
+        } catch (IOException e) {
+            log.warn("[{}] cannot tell operators at {} why: {}", config.node(), config.listen(), e.getMessage());
         }
     }
 

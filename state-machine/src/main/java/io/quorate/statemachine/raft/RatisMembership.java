@@ -108,10 +108,10 @@ final class RatisMembership implements Membership, Candidacy.Elections {
                 return CompletableFuture.failedFuture(changed(expected, members));
             }
             return change.apply(now)
-                    .exceptionallyCompose(failure -> MembershipFailures.lostComparison(failure)
-                                    && !members.equals(Set.copyOf(view.peers()))
-                            ? busy()
-                            : CompletableFuture.failedFuture(failure));
+                    .exceptionallyCompose(failure ->
+                            MembershipFailures.lostComparison(failure) && !members.equals(Set.copyOf(view.peers()))
+                                    ? busy()
+                                    : CompletableFuture.failedFuture(failure));
         });
     }
 

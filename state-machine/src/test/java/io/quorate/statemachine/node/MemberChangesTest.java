@@ -331,7 +331,8 @@ class MemberChangesTest {
     @Test
     void anExplicitConditionIsRefusedByALeaderThatCannotEnforceIt() {
         MemberChanges changes = new MemberChanges(calls, PATIENCE, line -> {});
-        MemberCondition condition = new MemberCondition(changes.members(SHARD), MemberCondition.Scope.MEMBERS_AT_LEADER);
+        MemberCondition condition =
+                new MemberCondition(changes.members(SHARD), MemberCondition.Scope.MEMBERS_AT_LEADER);
 
         assertThatThrownBy(() -> changes.remove(condition, new NodeId("n3")))
                 .isInstanceOfSatisfying(

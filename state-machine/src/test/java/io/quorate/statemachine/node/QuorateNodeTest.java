@@ -1,6 +1,7 @@
 package io.quorate.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.raft.RatisShardHost;
@@ -13,11 +14,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +58,34 @@ class QuorateNodeTest {
             node.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void aNodeThatCannotBeginToServeNamesTheCauseAndRecovers() throws Exception {
+        String address = "127.0.0.1:" + freePort();
+        AtomicBoolean broken = new AtomicBoolean(true);
+        try (RocksDbStateStoreFactory stores =
+                        new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
+                QuorateNode node = new QuorateNode(
+                        NodeConfig.lan(new NodeId("n1"), address, directory.resolve("n1"), stores),
+                        (hosting, services) -> {
+                            if (broken.get()) {
+                                throw new UnsatisfiedLinkError("libx.so: failed to map segment");
+                            }
+                            return new RatisShardHost(hosting, services);
+                        });
+                ClusterAdmin hasty =
+                        new ClusterAdmin(List.of(address), Optional.empty(), Duration.ofSeconds(2), line -> {});
+                ClusterAdmin admin = new ClusterAdmin(List.of(address), Optional.empty(), PATIENCE, line -> {})) {
+            await().atMost(PATIENCE).untilAsserted(() -> assertThatThrownBy(() -> hasty.init(1))
+                    .hasMessageContaining("libx.so: failed to map segment"));
+            assertThat(node.problem()).get().asString().contains("libx.so");
+
+            broken.set(false);
+            await().atMost(PATIENCE).until(() -> node.problem().isEmpty());
+            assertThat(admin.init(1)).isEqualTo(node.identity().cluster().orElseThrow());
         }
     }
 

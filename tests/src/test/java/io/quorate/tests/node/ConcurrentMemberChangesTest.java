@@ -83,9 +83,9 @@ class ConcurrentMemberChangesTest {
     }
 
     private static void assertChanged(ThrowingCallable call) {
-        assertThatThrownBy(call)
-                .isInstanceOfSatisfying(
-                        AdminException.class, e -> assertThat(e.error()).as(e.getMessage()).isEqualTo(ShardMembers.CHANGED));
+        assertThatThrownBy(call).isInstanceOfSatisfying(AdminException.class, e -> assertThat(e.error())
+                .as(e.getMessage())
+                .isEqualTo(ShardMembers.CHANGED));
     }
 
     @Test
@@ -195,14 +195,15 @@ class ConcurrentMemberChangesTest {
         PeerId second = stale.on(N2).orElseThrow().id();
 
         for (ThrowingCallable change : List.<ThrowingCallable>of(
-                () -> membership(shard).remove(second, stale.peers(), Nodes.PATIENCE).join(),
+                () -> membership(shard)
+                        .remove(second, stale.peers(), Nodes.PATIENCE)
+                        .join(),
                 () -> membership(shard)
                         .put(stale.on(N2).orElseThrow().withRole(Role.VOTER), stale.peers(), Nodes.PATIENCE)
                         .join())) {
-            assertThatThrownBy(change)
-                    .cause()
-                    .isInstanceOfSatisfying(MembershipException.class, e -> assertThat(e.fate())
-                            .isEqualTo(MembershipException.Fate.MEMBERS_CHANGED));
+            assertThatThrownBy(change).cause().isInstanceOfSatisfying(MembershipException.class, e -> assertThat(
+                            e.fate())
+                    .isEqualTo(MembershipException.Fate.MEMBERS_CHANGED));
         }
         assertThat(admin.members(shard)).isEqualTo(current);
     }
