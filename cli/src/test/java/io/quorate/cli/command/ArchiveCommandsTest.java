@@ -19,10 +19,12 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A shard is archived, and made again from there, with what docs/archive.md tells to type and more. */
+@Tag("integration")
 class ArchiveCommandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 

@@ -45,6 +45,7 @@ class BenchRunTest {
                 .isEmpty();
     }
 
+    @Tag("integration")
     @Test
     void appendsAreMeasuredAgainstBareRatisAndReported() throws Exception {
         Path file = directory.resolve("bench.json");
@@ -134,6 +135,7 @@ class BenchRunTest {
         assertThat(large.err()).contains("--value-bytes: 1048576 at most");
     }
 
+    @Tag("integration")
     @Test
     void readsOfFollowersAndLoadOverSeveralShardsAreMeasured() throws Exception {
         CommandRun run = run(

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that change and show the cluster, its shards and members: what they do, print, and end with. */
+@Tag("integration")
 class ClusterCommandsTest {
     @TempDir
     private static Path directory;

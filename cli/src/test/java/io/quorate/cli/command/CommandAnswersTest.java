@@ -19,12 +19,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What commands have in common against a cluster: one JSON object, applications kept apart, nodes found, outages followed. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("integration")
 class CommandAnswersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     /** Commands that start processes of their own; their errors are tried in {@link CommandTreeTest}. */

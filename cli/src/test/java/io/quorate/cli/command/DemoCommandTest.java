@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.ParseResult;
@@ -43,6 +44,7 @@ class DemoCommandTest {
         return children;
     }
 
+    @Tag("integration")
     @Test
     void everythingIsEqualAndNothingIsLeftBehind() throws Exception {
         Set<Long> before = children();
@@ -95,6 +97,7 @@ class DemoCommandTest {
         assertThat(children()).isSubsetOf(before);
     }
 
+    @Tag("integration")
     @Test
     void aStripedFileOutlivesTwoOfItsNodes() throws Exception {
         Set<Long> before = children();
@@ -121,6 +124,7 @@ class DemoCommandTest {
     }
 
     /** Whole blocks, and directories, too. */
+    @Tag("integration")
     @Test
     void theStorageFactorIsTrueByDu() throws Exception {
         Path place = directory.resolve("demo");
@@ -132,6 +136,7 @@ class DemoCommandTest {
     }
 
     /** Somebody else writes to the shard meanwhile: voters then hold what was never sent. */
+    @Tag("integration")
     @Test
     void whatIsNotEqualEndsWithANonZeroExit() throws Exception {
         Path place = directory.resolve("demo");
@@ -170,6 +175,7 @@ class DemoCommandTest {
         assertThat(place).doesNotExist();
     }
 
+    @Tag("integration")
     @Test
     void whatTakesTooLongIsBrokenOffAndSaysAtWhat() throws Exception {
         Set<Long> before = children();

@@ -32,10 +32,12 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standby that is reached over HTTP, by whoever has its key. */
+@Tag("integration")
 class HttpStandbyTest {
     private static final Pattern LABEL = Pattern.compile("(?<=[{,])\\w+=\"[^\"]*\"");
     /** Numbers are bounds of buckets and quantiles only, so no LSN is among them. */

@@ -21,6 +21,7 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the real script in a copy of the source tree's outline, under a path with spaces. In place of Maven it finds a script
  * that puts a jar where the build would put it; the jar's class path is that of this test.
  */
+@Tag("integration")
 class LauncherTest {
     @TempDir
     private Path temp;

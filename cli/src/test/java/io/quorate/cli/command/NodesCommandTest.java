@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator does about a node that is dead, and hears when there is nothing to do. */
+@Tag("integration")
 class NodesCommandTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

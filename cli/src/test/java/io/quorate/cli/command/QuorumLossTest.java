@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator whose cluster has lost a node must not be able to make it stand still by removing another. */
+@Tag("integration")
 class QuorumLossTest {
     private static final String WHY =
             "shard orders would have 2 voters, of which 1 is well, and needs 2: n3 does not answer; add or"

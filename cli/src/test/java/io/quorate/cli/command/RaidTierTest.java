@@ -28,10 +28,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Old log that a slot holds back moves to stripes, and is read there as before. */
+@Tag("integration")
 class RaidTierTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final ShardId EVENTS = new ShardId("events");

@@ -10,11 +10,13 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A reader, by a slot or without, whose shard is made anew between two of its reads. */
+@Tag("integration")
 class RemovedSlotTest {
     @TempDir
     private Path directory;

@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The operator's commands where every port speaks TLS. */
+@Tag("integration")
 class TlsCommandsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 

@@ -30,10 +30,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What docs/topology.md tells to type is typed here, while a program writes by the route. */
+@Tag("integration")
 class TopologyGuideTest {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
 

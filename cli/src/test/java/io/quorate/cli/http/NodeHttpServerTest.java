@@ -37,6 +37,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,6 +146,7 @@ class NodeHttpServerTest {
         assertThat(get("/health").statusCode()).isEqualTo(200);
     }
 
+    @Tag("integration")
     @Test
     @Timeout(120)
     void clientsThatNeverEndTheirRequestGiveTheirThreadsBack() throws Exception {
@@ -168,6 +170,7 @@ class NodeHttpServerTest {
         }
     }
 
+    @Tag("integration")
     @Test
     @Timeout(120)
     void aClientThatDoesNotReadItsAnswerGivesItsThreadBack() throws Exception {

@@ -45,11 +45,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Nodes with real directories, ports and Ratis, in this JVM. Long election timeouts: a busy machine elects nobody else. */
+@Tag("integration")
 class NodeDaemonTest {
     private static final ShardId ORDERS = new ShardId("orders");
     private static final ApplicationCatalog APPLICATIONS = ApplicationCatalog.of(List.of(KvApplication::new));

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Real node processes that are told to stop under load: the leader hands over, what it accepted is answered, and its exit code tells the
  * signal.
  */
+@Tag("integration")
 class NodeSignalsTest {
     private static final ShardId SHARD = new ShardId("events");
     private static final int NODES = 3;

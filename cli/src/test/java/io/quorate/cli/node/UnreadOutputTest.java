@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command fails where its output is lost; a node is not there for that. */
+@Tag("integration")
 class UnreadOutputTest {
     private static final Path FULL = Path.of("/dev/full");
 

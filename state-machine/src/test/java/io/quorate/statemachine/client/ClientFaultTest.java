@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -69,6 +70,7 @@ class ClientFaultTest {
                 .isEqualTo(reason));
     }
 
+    @Tag("integration")
     @Test
     void aSeedThatCannotBeReachedIsNamedWithTheReason() throws Exception {
         String nobody = cluster.nodes.get(0).address();
@@ -181,6 +183,7 @@ class ClientFaultTest {
         assertThat(get(future)).isInstanceOf(Committed.class);
     }
 
+    @Tag("integration")
     @Test
     void aQueueThatStaysFullIsARejection() throws Exception {
         open();

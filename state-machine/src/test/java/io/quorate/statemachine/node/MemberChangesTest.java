@@ -40,6 +40,7 @@ import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that answer as they are told to, with a leader that changes when a test says so. */
@@ -201,6 +202,7 @@ class MemberChangesTest {
         assertThat(removals).isEmpty();
     }
 
+    @Tag("integration")
     @Test
     void whoIsFarBehindOrKnowsNoLeaderIsNoneOfTheMajorityThatMustRemain() {
         troubles.put("n2", replica -> replica.put("appliedIndex", COMMITTED - 1_001));
@@ -249,6 +251,7 @@ class MemberChangesTest {
         assertThat(removals).containsExactly("n4");
     }
 
+    @Tag("integration")
     @Test
     void besideAWitnessNoVoterThatIsWellLeavesWhileAnotherLags() throws IOException {
         serve("n4");
@@ -292,6 +295,7 @@ class MemberChangesTest {
         assertThat(deletions).isEmpty();
     }
 
+    @Tag("integration")
     @Test
     void whoWasGivenUpForASkipIsTakenOutOnceTheOthersHaveLearnedOfIt() {
         ShardDescriptor shard = new ShardDescriptor(CLUSTER, SHARD, Generation.FIRST, "kv", peers);

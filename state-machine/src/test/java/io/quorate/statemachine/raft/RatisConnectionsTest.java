@@ -17,10 +17,12 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A candidate whose voter was away for long: real Ratis, real sockets. */
+@Tag("integration")
 class RatisConnectionsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** By the transport's own pauses, the last of so many attempts would come after several minutes. */

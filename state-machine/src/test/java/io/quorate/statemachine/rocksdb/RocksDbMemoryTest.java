@@ -9,6 +9,7 @@ import io.quorate.statemachine.store.StateStore;
 import java.nio.file.Path;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ class RocksDbMemoryTest {
         return used;
     }
 
+    @Tag("integration")
     @Test
     void tablesThatAreGoneTakeNoMemory(@TempDir Path root) {
         RocksDbMemory memory = new RocksDbMemory(64 * MIB, 16 * MIB, 4 * MIB, 2);

@@ -30,10 +30,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An archive that fails as often as in an hour, without the pauses. In the package of the archiver, since no node lets them be chosen. */
+@Tag("integration")
 class ArchiveOutageTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String SLOT = "archive";

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Servers that have just started are slow, and are met with a crowd: with the client's own settings nothing times out, nothing is
  * rejected, and every entry is there once.
  */
+@Tag("integration")
 class ColdStartTest {
     private static final int AT_ONCE = 2_048;
     private static final Duration PATIENCE = Duration.ofSeconds(120);

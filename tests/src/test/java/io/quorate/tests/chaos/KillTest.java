@@ -41,6 +41,7 @@ class KillTest {
     @TempDir
     Path directory;
 
+    @Tag("integration")
     @Test
     void acknowledgedEntriesSurviveTwoKills() throws Exception {
         survives(2, KillTest::leaderOrAnother);

@@ -77,6 +77,7 @@ class ArchiverTest {
     }
 
     /** As behind a shard that was put back to an image of its disks: one history, and other entries. */
+    @Tag("integration")
     @Test
     void nothingIsAddedToAnArchiveThatEndsWithAnEntryThatTheShardHasForgotten() throws IOException {
         Path place = directory.resolve("archive");
@@ -103,6 +104,7 @@ class ArchiverTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void aMomentIsFoundBehindADayWithoutALeaderAndAClockThatWentBackByAnHour() throws IOException {
         Path place = directory.resolve("archive");
@@ -207,6 +209,7 @@ class ArchiverTest {
         }
     }
 
+    @Tag("integration")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anEmptyMountPointIsNotTakenForANewArchiveAlsoNotByTheNextSender(boolean begunByAnother) throws IOException {
@@ -263,6 +266,7 @@ class ArchiverTest {
     }
 
     /** Its entry is so large that a confirmation alone, counted as the average of its segment, is above the bound. */
+    @Tag("integration")
     @Test
     void aboveItsBacklogOnlyThatShardRefusesAppendsUntilTheArchiveHasCaughtUpOrIsPaused() throws IOException {
         Path place = mount();

@@ -25,10 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica that somebody still holds after its group was removed from the node: every call has an outcome, none throws. */
+@Tag("integration")
 class ClosedShardTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** A day: nothing may wait for its deadline. */

@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that changes what lies in the log of a leader that runs, where it has to be read again for a follower that was away. */
+@Tag("integration")
 class DamagedLogTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A disk counts as full below its reserve, so that a reserve larger than any disk needs no full one; see {@link FullDiskTest}. */
+@Tag("integration")
 class DiskReserveTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -26,10 +26,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What cannot be opened: a node lets go of all that it had opened, a shard is tried again. Once the reason is gone, it opens. */
+@Tag("integration")
 class FailedStartTest {
     private static final String NODE = "sole";
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -18,10 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whoever takes the outcome of an append may fail at it: the entry is applied all the same, and the replica goes on. */
+@Tag("integration")
 class FailingListenerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A shard is founded once: a founder that was removed and comes back has nothing, and must not act as if it had. */
+@Tag("integration")
 class FoundingTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -23,10 +23,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Raft entries that are committed while an earlier one is applied share one batch of the store. */
+@Tag("integration")
 class GatheredEntriesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     /** For entries that nobody will answer. */

@@ -18,10 +18,12 @@ import java.util.function.UnaryOperator;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A log that hangs where nobody else can lead meanwhile. */
+@Tag("integration")
 class HungLogTest {
     /** A thread of Ratis that alone writes and syncs a log, before its first task. */
     private static final String LOG_THREAD = "SegmentedRaftLogWorker.runWorker";

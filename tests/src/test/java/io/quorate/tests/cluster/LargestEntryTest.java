@@ -21,10 +21,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The largest batch that settings allow is an entry that Ratis takes: for one too large its leader would step down. */
+@Tag("integration")
 class LargestEntryTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** As {@code RatisSettings} allows at most. */

@@ -20,6 +20,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The connection breaks between a follower's fsync and its answer, and no further entry follows. Found with two voters, of which one handed
  * over as it stopped: the other one led from then on, and never committed the first entry of its term.
  */
+@Tag("integration")
 class LostAcknowledgementTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tens of shards on one port of each node: each has a log of its own, and all come back together. */
+@Tag("integration")
 class ManyShardsTest {
     private static final int SHARDS = 24;
     private static final int APPENDS = 10;

@@ -18,10 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A change of members or of the leader that may still come about is never called a refusal. */
+@Tag("integration")
 class MembershipOutcomeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator does to a shard while its users go on writing through one client. */
+@Tag("integration")
 class OperationsUnderLoadTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads of all replicas share the leader's probes, and a probe outlives the call that began it. A client's retries would hide a failure. */
+@Tag("integration")
 class OverlappingReadsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int READS = 100;

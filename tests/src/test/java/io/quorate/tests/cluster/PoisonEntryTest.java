@@ -23,10 +23,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application that fails at an entry, on some replica: that one stops there by name, the others go on. */
+@Tag("integration")
 class PoisonEntryTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

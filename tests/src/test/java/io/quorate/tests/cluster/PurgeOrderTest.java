@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The log goes only behind a checkpoint of which the store has said that it is durable (guarantee 8), not behind one that is being
  * made, and not behind one that failed.
  */
+@Tag("integration")
 class PurgeOrderTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int ENTRIES = 400;

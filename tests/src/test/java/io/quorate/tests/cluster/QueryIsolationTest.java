@@ -24,10 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A query is one operation: all that it reads is of one state, and its answer names the LSN of that state. */
+@Tag("integration")
 class QueryIsolationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One append now and then, and a checkpoint behind each: what is kept on disk does not grow with them. */
+@Tag("integration")
 class QuietShardTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int KEPT = 2;

@@ -32,10 +32,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which node really answers a read: here the application says where it is. */
+@Tag("integration")
 class ReadPreferenceTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int READS = 30;

@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is left of a shard that was removed harms neither the node nor a later life of the shard. */
+@Tag("integration")
 class RemovalTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

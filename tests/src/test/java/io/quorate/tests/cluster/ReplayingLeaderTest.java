@@ -21,10 +21,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica that is elected before it has applied its log again. */
+@Tag("integration")
 class ReplayingLeaderTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

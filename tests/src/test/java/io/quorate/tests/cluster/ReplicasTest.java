@@ -25,10 +25,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What all tests of clusters end with finds what it is there to find: a replica that goes its own way, entries lost and repeated. */
+@Tag("integration")
 class ReplicasTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Bytes LOST = Bytes.utf8("lost on n3");

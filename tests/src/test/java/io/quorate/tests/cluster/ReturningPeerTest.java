@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a member of the first configuration, together with one that was cut off before the change and lacks acknowledged entries: the two are
  * the majority of a shard that is no more.
  */
+@Tag("integration")
 class ReturningPeerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** A few of these fill a message between peers. */

@@ -32,10 +32,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes of two builds in one cluster: what is applied follows the log, not the build. */
+@Tag("integration")
 class RollingUpgradeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final LogVersions SECOND = new LogVersions(1, 2);

@@ -26,12 +26,14 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader holds back, and for whom it does not. No heartbeat is due while a test lasts, so none makes up for what was not sent. */
+@Tag("integration")
 class SendDelayTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration FOR_EVER = Duration.ofMinutes(15);

@@ -22,10 +22,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shards with nothing to say are kept from elections by one message from node to node, and not by one for each of them. */
+@Tag("integration")
 class SharedHeartbeatsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SHARDS = 8;

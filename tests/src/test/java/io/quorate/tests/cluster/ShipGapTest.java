@@ -31,10 +31,12 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real sender, of whose batches one never reaches the standby while those behind it do. One node each. */
+@Tag("integration")
 class ShipGapTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int ENTRIES = 10;

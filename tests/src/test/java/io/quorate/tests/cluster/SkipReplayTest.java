@@ -30,10 +30,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica's own part in a skip: what it promised and learned holds when it replays its log. */
+@Tag("integration")
 class SkipReplayTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -35,10 +35,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application may take its time for a query: it delays neither what is written nor who else reads. */
+@Tag("integration")
 class SlowQueryTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Bytes SLOW = Bytes.utf8("slow");

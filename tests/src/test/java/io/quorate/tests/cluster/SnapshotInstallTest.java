@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class SnapshotInstallTest {
     }
 
     /** Nobody writes while the checkpoint is made: a shard with few writes must not keep its log for ever. */
+    @Tag("integration")
     @Test
     void theLogOfAQuietShardGoesBehindACheckpoint() {
         try (InProcessCluster cluster =

@@ -31,12 +31,14 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A peer that is being added has no vote and is nobody's majority until it has caught up. */
+@Tag("integration")
 class StagingTest {
     private static final Duration PATIENCE = Duration.ofSeconds(50);
     private static final Duration SHORT = Duration.ofMillis(500);

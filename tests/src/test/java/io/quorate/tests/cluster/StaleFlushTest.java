@@ -19,10 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An entry that a follower has in memory, in the place of one that lies on its disk, is not on its disk. */
+@Tag("integration")
 class StaleFlushTest {
     private static final String LOG_THREAD = "SegmentedRaftLogWorker.runWorker";
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -32,9 +32,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a primary and its standby make of batches, senders and standbys that are not as they should be. One node each. */
+@Tag("integration")
 class StandbyFaultsTest extends StandbyPair {
     /** For an append whose standby is not going to answer. */
     private static final Duration IN_VAIN = Duration.ofSeconds(5);

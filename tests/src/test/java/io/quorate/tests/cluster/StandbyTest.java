@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,6 +152,7 @@ class StandbyTest {
         return config.withRaft(small).withCheckpoints(Duration.ofMillis(300), 1 << 20);
     }
 
+    @Tag("integration")
     @Test
     void aStandbyBeginsWithTheStateWhereTheLogIsGoneAndTheTwoChangePlacesWithoutLoss() {
         try (InProcessCluster first =
@@ -217,6 +219,7 @@ class StandbyTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void whoeverHasEntriesOfItsOwnIsNotTakenForAStandby() {
         try (InProcessCluster first =
@@ -264,6 +267,7 @@ class StandbyTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void whereWritesWaitForTheStandbyNothingIsLostWithThePrimary() {
         try (InProcessCluster primary =

@@ -8,10 +8,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a leader's process ends, the others need not wait until they miss its heartbeats. */
+@Tag("integration")
 class SuccessionTest {
     /** Far beyond the patience of all tests. */
     private static final Duration NEVER = Duration.ofHours(1);

@@ -24,10 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log of a shard read by LSN while it is written, cut and opened anew. */
+@Tag("integration")
 class TailTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

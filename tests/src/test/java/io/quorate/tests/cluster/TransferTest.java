@@ -31,10 +31,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Planned transfers of leadership while writers are at work. */
+@Tag("integration")
 class TransferTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -19,10 +19,12 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** In a server of the user's own: a group that may not be opened says why, and can be opened in the same process once that is mended. */
+@Tag("integration")
 class FailedOpeningTest {
     @TempDir
     Path directory;

@@ -23,10 +23,12 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.LifeCycle;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** In a server of the user's own, where Ratis says when a checkpoint is made: one that fails is tried again. */
+@Tag("integration")
 class FailedSnapshotTest {
     private static final int FAILURES = 2;
 

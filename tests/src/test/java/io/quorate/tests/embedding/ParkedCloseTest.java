@@ -24,10 +24,12 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** In a server of the user's own: a replica that is parked at an entry does not keep what it is part of from closing. */
+@Tag("integration")
 class ParkedCloseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -16,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Puts the Java blocks of docs/embedding.md and of the guide, unchanged, into a program that declares the variables they use. The program
  * is compiled with the README's {@code Tally} and run in its own JVM. {@code ReadmeTest} runs the README's own main method.
  */
+@Tag("integration")
 class ReadmeCodeTest {
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\\n(.*?)```", Pattern.DOTALL);
 

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster is founded once, by one set of peers, however often 'init' is repeated and with whatever nodes. */
+@Tag("integration")
 class ClusterFoundingTest {
     private static final ShardId META = new ShardId("meta");
 

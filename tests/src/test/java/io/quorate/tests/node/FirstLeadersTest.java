@@ -13,10 +13,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** New shards are led by different nodes: one that leads most of them is what all clients wait for. */
+@Tag("integration")
 class FirstLeadersTest {
     private static final int SHARDS = 9;
 

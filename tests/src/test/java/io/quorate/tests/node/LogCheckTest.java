@@ -18,10 +18,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the demonstration and the tests with kill -9 end with counts no entry as found that is not there as it was acknowledged. */
+@Tag("integration")
 class LogCheckTest {
     private static final ShardId SHARD = new ShardId("events");
 

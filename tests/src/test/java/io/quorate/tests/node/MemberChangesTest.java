@@ -18,10 +18,12 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of members where something is wrong, or was left undone. */
+@Tag("integration")
 class MemberChangesTest {
     private static final ShardId SHARD = new ShardId("s1");
 

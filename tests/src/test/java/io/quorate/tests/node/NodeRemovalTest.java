@@ -27,10 +27,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node is removed from the cluster for good, once no shard has it, and is told so if it comes back. */
+@Tag("integration")
 class NodeRemovalTest {
     private static final ShardId META = new ShardId("meta");
     private static final ShardId SHARD = new ShardId("s1");

@@ -25,10 +25,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who adds a peer sees how far it is while the leader brings it up to date, which may take hours. */
+@Tag("integration")
 class PeerProgressTest {
     private static final ShardId SHARD = new ShardId("s1");
 

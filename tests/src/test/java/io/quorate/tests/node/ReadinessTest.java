@@ -29,10 +29,12 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node's own pages say of it while something is really wrong with one of its shards, and once it is mended. */
+@Tag("integration")
 class ReadinessTest {
     private static final ShardId SHARD = new ShardId("orders");
     private static final ShardId META = new ShardId("meta");

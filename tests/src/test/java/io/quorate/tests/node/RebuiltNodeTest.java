@@ -18,10 +18,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A damaged node is refused by file and with the way out; the way out is gone, and nothing that was acknowledged is lost. */
+@Tag("integration")
 class RebuiltNodeTest {
     private static final ShardId SHARD = Orders.SHARD;
     private static final int KEYS = 50;

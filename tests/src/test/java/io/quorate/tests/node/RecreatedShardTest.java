@@ -12,6 +12,7 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A shard is removed and created again under its name. Ids of writer sessions are LSNs, so those of the former life are given out once
  * more: a client of then must not write into the session of somebody of now.
  */
+@Tag("integration")
 class RecreatedShardTest {
     private static final ShardId SHARD = new ShardId("s1");
 

@@ -26,10 +26,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes make a shard of an archive. */
+@Tag("integration")
 class RestoreTest {
     private static final ShardId SHARD = new ShardId("s1");
     private static final List<String> MEMBERS = List.of("n1", "n2", "n3");

@@ -25,10 +25,12 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two processes under one name: with one identity they would be two logs with one vote. */
+@Tag("integration")
 class SecondProcessTest {
     private static final ShardId SHARD = new ShardId("s1");
 

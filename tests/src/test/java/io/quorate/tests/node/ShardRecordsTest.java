@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Creating and removing a shard are records of the metadata: what one leader of it began while a member was down, another one ends
  * once it is back.
  */
+@Tag("integration")
 class ShardRecordsTest {
     private static final ShardId META = new ShardId("meta");
     private static final ShardId SHARD = new ShardId("s1");

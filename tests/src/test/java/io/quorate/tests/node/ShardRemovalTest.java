@@ -9,10 +9,12 @@ import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A shard that is removed is gone from all who served it, known to the metadata or not. */
+@Tag("integration")
 class ShardRemovalTest {
     private static final ShardId SHARD = new ShardId("s1");
 

@@ -29,10 +29,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Standbys that take the place of a primary without a person; of two clusters of a node each, since a leader that is new leaves it to one. */
+@Tag("integration")
 class SilentPrimaryTest {
     private static final Duration PATIENCE = Nodes.PATIENCE;
     private static final Duration SILENCE = Duration.ofSeconds(10);

@@ -28,9 +28,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An entry that the application cannot apply is skipped by all replicas or by none. */
+@Tag("integration")
 class SkipEntryTest extends PoisonedShard {
     private static void assertRefused(ClusterAdmin admin, Lsn lsn, String... why) {
         assertThatThrownBy(() -> admin.skipEntry(SHARD, lsn)).isInstanceOfSatisfying(AdminException.class, refusal -> {

@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member that is lost for good keeps a shard from going on only as long as nobody gives it up. */
+@Tag("integration")
 class SkipWithoutTest extends PoisonedShard {
     private static final NodeId SECOND = new NodeId("n2");
     private static final NodeId THIRD = new NodeId("n3");

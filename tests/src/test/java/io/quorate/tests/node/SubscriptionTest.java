@@ -33,10 +33,12 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Subscribers that end at the worst moment, between clusters that are restarted. */
+@Tag("integration")
 class SubscriptionTest {
     private static final ShardId SHARD = new ShardId("s1");
     private static final String SLOT = "reader";

@@ -31,10 +31,12 @@ import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator sees of versions: with whole nodes of different builds. */
+@Tag("integration")
 class UpgradeTest {
     private static final ShardId META = new ShardId("meta");
 

@@ -22,10 +22,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that lost its disk is another peer, and nobody takes it for the one that votes in its name. */
+@Tag("integration")
 class WipedNodeTest {
     private static final ShardId SHARD = new ShardId("s1");
 

@@ -23,10 +23,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whoever comes under a name, an address or an identity that is another's is refused by name. */
+@Tag("integration")
 class WrongIdentityTest {
     private static final ShardId SHARD = new ShardId("s1");
 

@@ -24,10 +24,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The baseline for real: three processes, small loads. */
+@Tag("integration")
 class BareRatisTest {
     private static final List<String> SMALL = List.of("-Xmx256m");
     private static final MeasurementPlan SHORT = new MeasurementPlan(

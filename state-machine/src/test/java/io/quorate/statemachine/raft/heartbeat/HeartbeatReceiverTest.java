@@ -17,10 +17,12 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real servers. Fails where a release of Ratis is built otherwise than {@link ElectionTimeout} knows. */
+@Tag("integration")
 class HeartbeatReceiverTest {
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 1));
     private static final long ELECTION_MILLIS = 2_000;

@@ -17,6 +17,7 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An append of the first leader is held up at n2 between Ratis' look at the leader's term and the log, and another leads meanwhile. With
  * {@link AppendGate}, and, as the control that shows what it is for, without.
  */
+@Tag("integration")
 class AppendGateClusterTest {
     private static final String LATE = "of the deposed leader";
     private static final String NEXT = "by the next leader";

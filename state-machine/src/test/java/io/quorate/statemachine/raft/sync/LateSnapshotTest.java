@@ -23,6 +23,7 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A leader that was stopped while it sent a snapshot goes on with it when it has been deposed, and its members are others by now: here
  * only the receiver, so that it would commit on its own.
  */
+@Tag("integration")
 class LateSnapshotTest {
     @TempDir
     Path directory;

@@ -21,10 +21,12 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real servers: nothing that relies on a term, a vote or a snapshot is on the wire before it is durable. */
+@Tag("integration")
 class RaftSyncClusterTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

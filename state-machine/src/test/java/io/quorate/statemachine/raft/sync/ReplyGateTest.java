@@ -20,10 +20,12 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real servers: Ratis takes entries and votes only on a thread that has passed the gate, and holds it. */
+@Tag("integration")
 class ReplyGateTest {
     private static final String APPEND = "RaftServerImpl.appendEntries";
     private static final String VOTE = "RaftServerImpl.requestVote";

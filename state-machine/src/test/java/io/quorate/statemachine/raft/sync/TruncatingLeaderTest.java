@@ -12,6 +12,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A leader counts its own disk by an index that Ratis lowers only once the log thread has cut the files: n1 has entries on its disk that
  * nobody else has, hears of the next leader while its log thread hangs, and is to lead again.
  */
+@Tag("integration")
 class TruncatingLeaderTest {
     private static final String LOG_THREAD = "SegmentedRaftLogWorker.runWorker";
     private static final int NOBODY_ELSE_HAS = 5;
