@@ -1,0 +1,82 @@
+package io.quorate.cli.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** A build of Quorate, whose classes run in processes of their own. */
+record Build(String name, String classPath) {
+    static final String MAIN = "io.quorate.cli.command.Main";
+
+    /** Names a source tree in which the release has been built. */
+    private static final String PROPERTY = "quorate.release";
+
+    static Build current() {
+        return new Build("current", System.getProperty("java.class.path"));
+    }
+
+    /** Returns the build that the system property names, or else builds the commit; either has this module's test classes, too. */
+    static Build release(String commit, Path directory) throws IOException, InterruptedException {
+        String script = Baselines.DIRECTORY.resolve("release.sh").toString();
+        Answer built = finish(List.of("sh", script, System.getProperty(PROPERTY, commit)), directory);
+        assertThat(built.status())
+                .withFailMessage(
+                        "There is no build of %s; -D%s=DIRECTORY names one.%n%s", commit, PROPERTY, built.err())
+                .isZero();
+        Path testClasses = Path.of("target", "test-classes").toAbsolutePath();
+        return new Build("release", built.out().strip() + File.pathSeparator + testClasses);
+    }
+
+    /** Starts a class. Its standard input ends with this JVM. */
+    Process start(Path out, Path err, String mainClass, String... args) throws IOException {
+        return new ProcessBuilder(java(mainClass, args))
+                .redirectOutput(Redirect.appendTo(out.toFile()))
+                .redirectError(Redirect.appendTo(err.toFile()))
+                .start();
+    }
+
+    /** Runs a command that must succeed, and returns its answer. */
+    JsonNode run(String line, Path directory) throws IOException, InterruptedException {
+        Answer answer = equals(current())
+                ? Answer.of(line, directory)
+                : finish(java(MAIN, Answer.arguments(line, directory)), directory);
+        assertThat(answer.status())
+                .as("'%s' of the %s build: %s", line, name, answer)
+                .isZero();
+        return answer.json();
+    }
+
+    private List<String> java(String mainClass, String... args) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command = new ArrayList<>(
+                List.of(java, "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, mainClass));
+        command.addAll(List.of(args));
+        return command;
+    }
+
+    private static Answer finish(List<String> command, Path directory) throws IOException, InterruptedException {
+        Path out = directory.resolve("command.out");
+        Path err = directory.resolve("command.err");
+        Process process = new ProcessBuilder(command)
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor(20, TimeUnit.MINUTES))
+                    .as("%s ends", command)
+                    .isTrue();
+            return new Answer(process.exitValue(), Files.readString(out), Files.readString(err));
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+    }
+}
