@@ -1,0 +1,227 @@
+package io.quorate.cli.compatibility;
+
+import static io.quorate.cli.compatibility.Recorder.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.process.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Replaces three node processes of the release by this build, one at a time, while a client of each build writes. After a failure the
+ * temporary directory stays, with the output of every process.
+ */
+@Tag("integration")
+class ReleaseUpgradeTest {
+    private static final String RELEASE = "ab0d2d4e";
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final List<String> SHARDS = List.of("meta", "orders", "events");
+    private static final int ROUNDS_PER_STAGE = 20;
+
+    private final List<Integer> ports = FreePorts.pick(NODES.size());
+    private final String servers =
+            ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+    private final Map<String, Process> processes = new HashMap<>();
+    private final Build current = Build.current();
+    private Build release;
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
+
+    @AfterEach
+    void killProcesses() {
+        processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+    }
+
+    @Test
+    void aRollingUpgradeUnderLoadLosesNoAcknowledgedWrite() throws Exception {
+        release = Build.release(RELEASE, directory);
+        startCluster();
+        startClient(release);
+        startClient(current);
+        awaitProgress();
+        run(release, "snapshot take orders");
+
+        upgrade("n1");
+        lead("n1");
+        exchangeData(release, current, "new-leader");
+        upgrade("n2");
+        lead("n3");
+        exchangeData(current, release, "old-leader");
+        upgrade("n3");
+        for (String shard : SHARDS) {
+            run(current, "shards upgrade " + shard);
+        }
+        awaitProgress();
+
+        stopClient(release);
+        stopClient(current);
+        awaitHealthy(current);
+        awaitHealthy(release);
+        assertEveryAcknowledgedWrite(run(release, "log tail events --slot reader"), "entry");
+        for (String node : NODES) { // the leader answers, so each replica is read in turn
+            run(current, "leader transfer events " + node);
+            run(current, "leader transfer orders " + node);
+            assertEveryAcknowledgedWrite(run(current, "log tail events"), "entry");
+            assertEveryAcknowledgedWrite(run(current, "kv scan orders --limit 1000000"), "value");
+        }
+    }
+
+    private void startCluster() throws Exception {
+        for (String node : NODES) {
+            Files.writeString(directory.resolve(node + ".yaml"), """
+                    node: %1$s
+                    listen: 127.0.0.1:%2$d
+                    dataDirectory: %1$s
+                    memory: 32MiB
+                    preset: many-shards
+                    """.formatted(node, ports.get(NODES.indexOf(node))));
+            startNode(release, node);
+        }
+        for (String node : NODES) {
+            awaitStarted(release, node);
+        }
+        run(release, "init");
+        run(release, "shards create orders");
+        run(release, "shards create events --application log");
+        run(release, "slots create events reader");
+    }
+
+    private void startNode(Build build, String node) throws IOException {
+        String config = directory.resolve(node + ".yaml").toString();
+        start(build, node, Build.MAIN, "node", "--config", config, "--end-with-parent");
+    }
+
+    private void startClient(Build build) throws IOException {
+        start(build, client(build), SteadyClient.class.getName(), build.name(), servers);
+    }
+
+    private void start(Build build, String name, String mainClass, String... args) throws IOException {
+        processes.put(name, build.start(output(build, name), directory.resolve(name + ".log"), mainClass, args));
+    }
+
+    private void awaitStarted(Build build, String node) {
+        eventually().until(() -> {
+            assertRuns(node);
+            return Files.readString(output(build, node)).contains(node);
+        });
+    }
+
+    private void upgrade(String node) throws Exception {
+        Process old = processes.get(node);
+        old.toHandle().destroy(); // SIGTERM; Process.destroy would also close its input, which ends it at once
+        assertThat(old.waitFor(2, TimeUnit.MINUTES)).as("%s stops", node).isTrue();
+        awaitProgress();
+        startNode(current, node);
+        awaitStarted(current, node);
+        awaitHealthy(current);
+        awaitProgress();
+    }
+
+    private void lead(String node) throws Exception {
+        for (String shard : SHARDS) {
+            eventually().untilAsserted(() -> run(current, "leader transfer " + shard + " " + node));
+        }
+        awaitProgress();
+    }
+
+    /** One build creates a shard and writes a key and a striped file to it, and the other reads them. */
+    private void exchangeData(Build writer, Build reader, String shard) throws Exception {
+        byte[] content = new byte[20_000];
+        new Random(1).nextBytes(content);
+        Files.write(directory.resolve("file"), content);
+        run(writer, "shards create " + shard);
+        run(writer, "kv put " + shard + " key value --concern all");
+        run(writer, "raid put " + shard + " file @/file --redundancy raid5:2+1 --chunk 4KiB");
+        assertThat(run(reader, "kv get " + shard + " key").path("value").asText())
+                .isEqualTo("value");
+        run(reader, "raid get " + shard + " file --save @/" + shard);
+        assertThat(directory.resolve(shard)).hasBinaryContent(content);
+        eventually().untilAsserted(() -> assertThat(
+                        run(reader, "nodes list").path("nodes").findValuesAsText("answers"))
+                .containsExactly("true", "true", "true"));
+    }
+
+    private void awaitHealthy(Build build) {
+        eventually().untilAsserted(() -> run(build, "status"));
+    }
+
+    private void awaitProgress() throws IOException {
+        for (Build build : List.of(release, current)) {
+            int goal = acknowledged(build).size() + ROUNDS_PER_STAGE;
+            eventually().alias("progress of " + client(build)).until(() -> {
+                assertRuns(client(build));
+                return acknowledged(build).size() >= goal;
+            });
+        }
+    }
+
+    private void stopClient(Build build) throws Exception {
+        Process client = processes.get(client(build));
+        client.getOutputStream().close();
+        assertThat(client.waitFor(3, TimeUnit.MINUTES))
+                .as("%s stops", client(build))
+                .isTrue();
+        assertThat(client.exitValue()).as(log(client(build))).isZero();
+    }
+
+    /** Each client's writes are there once, and in the order in which it made them. */
+    private void assertEveryAcknowledgedWrite(JsonNode answer, String field) throws IOException {
+        List<JsonNode> entries = new ArrayList<>();
+        answer.path("entries").forEach(entries::add);
+        entries.sort(Comparator.comparingLong(ReleaseUpgradeTest::position));
+        for (Build build : List.of(release, current)) {
+            List<String> found = entries.stream()
+                    .map(entry -> entry.path(field).asText())
+                    .filter(text -> text.startsWith(build.name()))
+                    .toList();
+            assertThat(found).as("writes of %s", client(build)).isEqualTo(acknowledged(build));
+        }
+    }
+
+    /** The version of a key is the LSN of its last write. */
+    private static long position(JsonNode entry) {
+        return entry.path(entry.has("lsn") ? "lsn" : "version").asLong();
+    }
+
+    private void assertRuns(String name) throws IOException {
+        if (!processes.get(name).isAlive()) {
+            throw new AssertionError(name + " has ended: " + log(name));
+        }
+    }
+
+    private List<String> acknowledged(Build build) throws IOException {
+        return Files.readAllLines(output(build, client(build)));
+    }
+
+    private JsonNode run(Build build, String line) throws IOException, InterruptedException {
+        return build.run(line + " --server " + servers, directory);
+    }
+
+    private Path output(Build build, String name) {
+        return directory.resolve(name + "." + build.name() + ".out");
+    }
+
+    private String log(String name) throws IOException {
+        return Files.readString(directory.resolve(name + ".log"));
+    }
+
+    private static String client(Build build) {
+        return build.name() + "-client";
+    }
+}

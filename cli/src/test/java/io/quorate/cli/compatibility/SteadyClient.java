@@ -1,0 +1,53 @@
+package io.quorate.cli.compatibility;
+
+import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.kv.KvEntry;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.logapp.LogCommand;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The load of {@link ReleaseUpgradeTest}, as a program that runs on the client library of either build. Each round appends
+ * {@code NAME-ROUND} to the shard events, puts it as a key into the shard orders, reads it back, and prints it. The first failure ends
+ * the program with an error, since the client has to retry through every restart; the end of its standard input ends it normally.
+ */
+final class SteadyClient {
+    private SteadyClient() {}
+
+    /** Takes a name and the addresses of the nodes. */
+    public static void main(String[] args) {
+        CompletableFuture<Void> stop = CompletableFuture.runAsync(SteadyClient::awaitEndOfInput);
+        ClientConfig config = ClientConfig.of(args[1].split(",")).withTimeout(Duration.ofMinutes(2));
+        try (QuorateClient client = QuorateClient.create(config)) {
+            ShardClient events = client.shard(new ShardId("events"));
+            KvClient orders = KvClient.of(client.shard(new ShardId("orders")));
+            for (int round = 0; !stop.isDone(); round++) {
+                Bytes text = Bytes.utf8(args[0] + "-" + round);
+                AppendOutcome outcome =
+                        events.appendAndWait(LogCommand.append(text).encode());
+                orders.put(text, text);
+                Optional<Bytes> read = orders.get(text).map(KvEntry::value);
+                if (!(outcome instanceof AppendOutcome.Committed) || !read.equals(Optional.of(text))) {
+                    throw new IllegalStateException(text.utf8() + ": append " + outcome + ", read " + read);
+                }
+                System.out.println(text.utf8());
+            }
+        }
+    }
+
+    private static void awaitEndOfInput() {
+        try {
+            System.in.readAllBytes();
+        } catch (IOException parentIsGone) {
+            // A broken pipe means the same as a closed one.
+        }
+    }
+}
