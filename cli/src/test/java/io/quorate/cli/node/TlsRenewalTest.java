@@ -140,18 +140,35 @@ class TlsRenewalTest {
         }
     }
 
+    @Test
+    void aTrustedCertificateForAnotherHostIsRefusedByCommandsAndClients() throws Exception {
+        TlsFiles installed = install(TestCertificates.make(directory, "numeric", "EC"));
+        try (NodeDaemon node = start("n1")) {
+            String byName = "localhost:" + node.config().listen().port();
+            try (ClusterAdmin admin = new ClusterAdmin(List.of(byName), Optional.of(installed), PATIENCE, line -> {});
+                    QuorateClient client = client(byName, installed, Duration.ofSeconds(5))) {
+                assertThatThrownBy(() -> admin.find(SHARD)).hasMessageContaining("for another address");
+                assertThatThrownBy(() -> client.shard(SHARD).queryAndWait(Bytes.utf8("k")))
+                        .hasMessageContaining("for another address");
+            }
+        }
+    }
+
     private static double days(int days) {
         return Duration.ofDays(days).toSeconds();
     }
 
     private static QuorateClient client(NodeDaemon node, TlsFiles files) {
+        return client(node.config().listen().toString(), files, PATIENCE);
+    }
+
+    private static QuorateClient client(String address, TlsFiles files, Duration timeout) {
         GrpcTlsConfig tls = new GrpcTlsConfig(
                 files.privateKey().toFile(),
                 files.certificate().toFile(),
                 files.trusted().toFile(),
                 true);
-        return QuorateClient.create(
-                ClientConfig.of(node.config().listen().toString()).withTls(tls).withTimeout(PATIENCE));
+        return QuorateClient.create(ClientConfig.of(address).withTls(tls).withTimeout(timeout));
     }
 
     @Test
