@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static io.quorate.wal.log.LogStatus.MAX_LAG_ENTRIES;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.raft.TransferBackoff;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,7 +58,9 @@ record ShardCondition(String shard, Optional<String> stoppedBy, boolean whole, b
             Optional<JsonNode> replica = Optional.ofNullable(byPeer.get(id));
             boolean nodeAnswers = answering.contains(nodeOf(id));
             Optional<String> problem = problem(replica, nodeAnswers);
-            boolean works = problem.isEmpty() || problem.get().equals(UNLED);
+            boolean works = problem.isEmpty()
+                    || problem.get().equals(UNLED)
+                    || TransferBackoff.isTransferProblem(problem.get());
             Optional<String> behind = works ? replica.flatMap(ShardCondition::behind) : Optional.empty();
             if (nodeAnswers && (led || !works)) {
                 problem.or(() -> behind).ifPresent(text -> problems.add(shard + " on " + nodeOf(id) + ": " + text));

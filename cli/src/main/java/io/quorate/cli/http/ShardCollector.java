@@ -28,7 +28,7 @@ final class ShardCollector extends Collector {
                 node.shards().size() + node.unreadable().size()));
         List<ShardHealth> shards = node.shards();
         families.add(
-                family(shards, "ready", "1 if it is healthy, has a leader and is caught up.", s -> flag(s.ready())));
+                family(shards, "ready", "1 if it can serve, has a leader and is caught up.", s -> flag(s.ready())));
         GaugeMetricFamily healthy =
                 family(shards, "healthy", "0 if somebody must do something.", s -> flag(s.healthy()));
         node.unreadable().keySet().forEach(shard -> healthy.addMetric(List.of(shard), 0));

@@ -1,5 +1,6 @@
 package io.quorate.cli.http;
 
+import io.quorate.statemachine.raft.TransferBackoff;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.LogStatus;
 import java.util.ArrayList;
@@ -14,15 +15,16 @@ import java.util.Objects;
  * @param status what was judged
  * @param healthy false if somebody must do something: a dead Raft division, a log that cannot be written, an entry that cannot be
  *     applied, a full disk
- * @param ready whether it can serve now: healthy, with a leader, and caught up
- * @param problems why not, empty if ready
+ * @param ready whether it can serve now: it works, has a leader, and is caught up. A leader that cannot send a checkpoint to one peer
+ *     is unhealthy, but ready
+ * @param problems why it is unhealthy or not ready
  */
 public record ShardHealth(String shard, LogStatus status, boolean healthy, boolean ready, List<String> problems) {
     public ShardHealth {
         Objects.requireNonNull(shard, "shard");
         Objects.requireNonNull(status, "status");
         problems = List.copyOf(problems);
-        if (ready != problems.isEmpty() || (ready && !healthy)) {
+        if ((ready && healthy) != problems.isEmpty()) {
             throw new IllegalArgumentException(
                     shard + ": ready " + ready + ", healthy " + healthy + ", problems " + problems);
         }
@@ -42,7 +44,8 @@ public record ShardHealth(String shard, LogStatus status, boolean healthy, boole
         if (lag > maxLag) {
             problems.add(lag + " entries behind: applied " + status.appliedIndex() + " of " + status.committedIndex());
         }
-        return new ShardHealth(shard, status, status.health().isEmpty(), problems.isEmpty(), problems);
+        boolean ready = problems.stream().allMatch(TransferBackoff::isTransferProblem);
+        return new ShardHealth(shard, status, status.health().isEmpty(), ready, problems);
     }
 
     /** Consensus entries that are known here to be committed and not applied yet. */

@@ -172,6 +172,19 @@ class ClusterSummaryTest {
                 .containsExactly("orders: " + ShardCondition.ILL_LEADER, "orders on n3: disk full");
     }
 
+    @Test
+    void aLeaderThatCannotSendACheckpointDegradesItsShardButDoesNotStopIt() {
+        String problem = "the checkpoint transfer to n3 failed 3 times in a row and is retried: its disk is full";
+        ClusterSummary summary = of(
+                registered(1, 2, 3),
+                shards(record("orders", "ACTIVE", 1, 2, 3)),
+                up(1, replica("orders", 1, 2)),
+                up(2, replica("orders", 2, 2).put("problem", problem)),
+                up(3, replica("orders", 3, 2).put("problem", "disk full")));
+        assertThat(summary.state()).isEqualTo(State.DEGRADED);
+        assertThat(summary.text()).contains(problem, "all shards serve, but not if one more voter is lost: orders");
+    }
+
     /** Whoever restarts the next node now stops the shard until this one has caught up. */
     @Test
     void aReplicaThatIsFarBehindIsToldAndCountsForNothingWhereAnotherIsLost() {

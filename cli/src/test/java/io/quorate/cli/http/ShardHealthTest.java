@@ -67,6 +67,21 @@ class ShardHealthTest {
     }
 
     @Test
+    void aLeaderThatCannotSendACheckpointIsUnhealthyButStaysReady() {
+        String problem = "the checkpoint transfer to n2 failed 3 times in a row and is retried: its disk is full";
+        ShardHealth health = judge(status(Optional.of(N1), 5, 5, BOTH, Optional.of(problem)));
+        assertThat(health.healthy()).isFalse();
+        assertThat(health.ready()).isTrue();
+        assertThat(health.problems()).containsExactly(problem);
+        assertThat(judge(status(Optional.of(N1), 5, 16, BOTH, Optional.of(problem)))
+                        .ready())
+                .isFalse();
+        assertThat(judge(status(Optional.of(N1), 5, 5, BOTH, Optional.of("disk full")))
+                        .ready())
+                .isFalse();
+    }
+
+    @Test
     void aReplicaThatIsNoMemberYetIsNotReady() {
         LogStatus status = status(Optional.of(N2), 5, 5, List.of(voter(N2)), Optional.empty());
         assertThat(judge(status).problems()).containsExactly("this node is no member yet");
