@@ -89,7 +89,7 @@ final class CheckpointStorage implements StateMachineStorage {
     @Override
     public void init(RaftStorage storage) throws IOException {
         File given = storage.getStorageDir().getStateMachineDir();
-        directory = given.toPath().getParent().toRealPath().resolve(given.getName());
+        directory = given.getParentFile().getCanonicalFile().toPath().resolve(given.getName());
         reload();
     }
 
