@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -95,6 +96,7 @@ class ClientReadTest {
         assertThat(answeredBy(ReadPreference.PRIMARY_PREFERRED)).isIn("n2", "n3");
     }
 
+    @Tag("integration")
     @Test
     void nearestIsServedByAnyReplicaAndRoundTripsAreMeasured() {
         assertThat(answeredBy(ReadPreference.NEAREST)).isIn("n1", "n2", "n3");

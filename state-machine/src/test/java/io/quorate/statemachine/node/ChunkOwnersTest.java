@@ -25,10 +25,12 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whose chunks are, and who may remove them; on a cluster of one real node. */
+@Tag("integration")
 class ChunkOwnersTest {
     private static final NodeId NODE = new NodeId("n1");
 

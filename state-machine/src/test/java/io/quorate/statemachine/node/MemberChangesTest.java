@@ -285,6 +285,7 @@ class MemberChangesTest {
         assertThat(deletions).containsExactly("n3");
     }
 
+    @Tag("integration")
     @Test
     void whoWasLetInMeanwhileAndLeadsHandsOverBeforeItLosesItsReplica() {
         troubles.put("n1", replica -> replica.put("leads", peers.size() == 2));
@@ -344,6 +345,7 @@ class MemberChangesTest {
         assertThat(removals).isEmpty();
     }
 
+    @Tag("integration")
     @Test
     void aRemovalChecksTheQuorumAgainIfTheMembersChangeBeforeIt() {
         troubles.put("n2", replica -> replica.put("problem", "its disk is full"));

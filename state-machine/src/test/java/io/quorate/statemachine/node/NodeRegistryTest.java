@@ -27,10 +27,12 @@ import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The list of nodes, on a metadata shard of one node. */
+@Tag("integration")
 class NodeRegistryTest {
     private static final PeerId GUEST = new PeerId(new NodeId("n2"), new Incarnation(2));
     private static final String ADDRESS = "127.0.0.1:2";

@@ -20,9 +20,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class SkipReconcilerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration QUESTION = Duration.ofMinutes(5);

@@ -35,6 +35,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -269,6 +270,7 @@ class CommittedLogTest {
     }
 
     /** As where the disk failed for a moment: with one member nobody else has what was lost, but the Raft log has it. */
+    @Tag("integration")
     @Test
     void whatWasLostBehindTheCheckpointIsAppliedAgain() throws IOException {
         begin(0, need(0, 1));
