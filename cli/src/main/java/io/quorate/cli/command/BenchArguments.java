@@ -167,7 +167,7 @@ final class BenchArguments {
     @Option(
             names = "--slot",
             description =
-                    "Give each shard of quorate a replication slot that nobody reads: its nodes keep all entries for it.")
+                    "Give each shard of quorate a replication slot that is never read: its nodes keep all entries for it.")
     private boolean slot;
 
     @Option(

@@ -68,7 +68,7 @@ final class LeaderCommand extends CommandGroup {
     @Command(
             name = "balance",
             description = {
-                "Spreads the leaders of all shards over the nodes: behind restarts and failures a few nodes may lead most of them, and do "
+                "Spreads the leaders of all shards over the nodes: after restarts and failures a few nodes may lead most of them, and do "
                         + "most of the work.",
                 "Moves one after the other; each holds back the shard's writes for a moment. Safe to repeat."
             },

@@ -68,7 +68,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
             paramLabel = "NAME",
             converter = Converters.SlotName.class,
             description =
-                    "Begin behind what a replication slot has confirmed, and confirm what was printed; see 'quorate slots'."
+                    "Begin after what a replication slot has confirmed, and confirm what was printed; see 'quorate slots'."
                             + " Default: none.")
     private String slot;
 

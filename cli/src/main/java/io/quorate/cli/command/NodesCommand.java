@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "nodes",
         description = {
-            "Lists the nodes of the cluster; adds new ones, and removes those that are gone for good.",
+            "Lists the nodes of the cluster; adds new ones, and removes those that are gone permanently.",
             "",
             "A node becomes part of a cluster by 'quorate init', by 'quorate nodes add', or when 'quorate peers add' makes it a member of"
                     + " a shard. It stays on the list, dead or alive, until it is removed here."
@@ -269,7 +269,7 @@ final class NodesCommand extends CommandGroup {
     @Command(
             name = "remove",
             description = {
-                "Removes a node from the cluster, for good.",
+                "Removes a node from the cluster permanently.",
                 "",
                 "For a machine that is dead, or that you gave up: take it out of each of its shards first ('quorate peers remove'),"
                         + " then out of the cluster. Refused while a shard has it as a member, and while it is alive and serves any"

@@ -169,7 +169,7 @@ final class RaidFiles {
             footerHeading = "%nExamples:%n",
             footer = "  quorate raid delete orders backup/monday --yes")
     static final class Delete extends OnOneFile {
-        @Option(names = "--yes", description = "Do not ask whether nobody needs it any more.")
+        @Option(names = "--yes", description = "Do not ask before deleting it.")
         private boolean confirmed;
 
         @Override
@@ -188,7 +188,7 @@ final class RaidFiles {
     @Command(
             name = "convert",
             description = {
-                "Writes a striped file anew in another form; who reads it notices nothing.",
+                "Rewrites a striped file in another form, without disturbing its readers.",
                 "",
                 "The old chunks go with the next 'quorate raid collect', so that it needs room for both for a while."
             },

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rebuild",
         description = {
-            "Writes chunks anew that nodes have lost: on the same node if it is there with an empty disk, else on others.",
+            "Rebuilds chunks that nodes have lost: on the same node if it is there with an empty disk, else on others.",
             "",
             "A node that does not answer may come back with all it had, and is waited for, unless --without names it. One that answers is"
                     + " emptied by --without, and filled again later; 'quorate nodes chunks NODE none' lasts. What was broken off goes on where it was.",

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "scrub",
         description = {
-            "Reads every chunk of a shard's striped files, checks it, computes parity anew, and repairs what is damaged.",
+            "Reads every chunk of a shard's striped files, checks it, recomputes parity, and repairs what is damaged.",
             "",
             "Exits with 7 if something is wrong that it could not repair: for chunks that a node lacks there is 'quorate raid rebuild'."
         },

@@ -59,7 +59,7 @@ final class ShardsSkipCommand implements Runnable {
             paramLabel = "NODE",
             split = ",",
             description =
-                    "Members that are lost for good and need not agree. If one of them had applied the entry and somebody was told so,"
+                    "Members that are permanently lost and need not agree. If one of them had applied the entry and told a client so,"
                             + " that is lost. Default: none")
     private List<NodeId> without = List.of();
 

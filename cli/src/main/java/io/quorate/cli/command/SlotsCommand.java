@@ -99,7 +99,7 @@ final class SlotsCommand extends CommandGroup {
     @Command(
             name = "create",
             description = {
-                "Creates a slot that begins behind what is in the log now, or with an entry that other slots hold back.",
+                "Creates a slot that begins after what is in the log now, or with an entry that other slots hold back.",
                 "",
                 "With --max-bytes it is invalidated once it holds back more: then its reader has to begin anew. Without, a reader that"
                         + " never comes back fills the disks of all members."
@@ -165,7 +165,7 @@ final class SlotsCommand extends CommandGroup {
     /** Pauses. */
     @Command(
             name = "pause",
-            description = "Lets nobody read from a slot; the log is held back as before.",
+            description = "Stops all reading from a slot; the log is held back as before.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",

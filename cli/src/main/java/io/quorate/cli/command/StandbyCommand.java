@@ -149,7 +149,7 @@ final class StandbyCommand extends CommandGroup {
                 names = "--wait",
                 description =
                         "Acknowledge a write only once the standby has it, too, so that nothing is lost with the primary. Where it is"
-                                + " away, each write waits until its deadline, and names it. Default: nobody waits.")
+                                + " away, each write waits until its deadline, and names it. Default: writes do not wait.")
         private boolean awaited;
 
         @Mixin

@@ -50,7 +50,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
             description = "Where to put the entries that only this shard has; must not exist yet.")
     private Path file;
 
-    @Option(names = "--yes", description = "Do not ask whether the shard may be made anew.")
+    @Option(names = "--yes", description = "Do not ask whether the shard may be recreated.")
     private boolean confirmed;
 
     @Option(

@@ -53,7 +53,7 @@ final class WalDumpCommand extends WalCommand.OnDirectory implements Callable<In
             names = "--until",
             paramLabel = "TIME",
             converter = Converters.Moment.class,
-            description = "None behind this time. Default: all.")
+            description = "None after this time. Default: all.")
     private Instant until;
 
     private int printed;
