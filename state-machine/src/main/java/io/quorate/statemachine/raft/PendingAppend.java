@@ -53,6 +53,11 @@ final class PendingAppend {
         return new PendingAppend(record, concern, deadlineNanos, (at, outcome) -> other.accept(outcome), position);
     }
 
+    /** Whether both were appended in one call: such appends share their listener. */
+    boolean isInGroupOf(PendingAppend other) {
+        return listener == other.listener;
+    }
+
     boolean isExpired(long nowNanos) {
         return deadlineNanos - nowNanos <= 0;
     }

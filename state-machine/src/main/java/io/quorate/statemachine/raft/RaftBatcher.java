@@ -175,6 +175,7 @@ final class RaftBatcher {
         } catch (RuntimeException e) {
             Rejected rejected = new Rejected(RejectReason.UNAVAILABLE, "cannot be submitted here: " + e.getMessage());
             appends.forEach(append -> append.answer(rejected));
+            rejectRestOfGroup(appends, rejected);
             turns.end();
             return;
         }
@@ -244,18 +245,35 @@ final class RaftBatcher {
     }
 
     private void completed(PendingBatch batch, SubmitResult result, Throwable failure) {
+        SubmitResult why =
+                failure == null ? result : new SubmitResult(RejectReason.UNAVAILABLE, "submission failed: " + failure);
+        if (!batch.isApplied()) {
+            rejectRestOfGroup(batch.appends(), new Rejected(why.reason(), "an earlier entry failed: " + why.message()));
+        }
         synchronized (this) {
             inFlight.remove(batch);
             inFlightRecords -= batch.appends().size();
         }
-        if (failure != null) {
-            batch.fail(RejectReason.UNAVAILABLE, "submission failed: " + failure);
-        } else {
-            batch.fail(result.reason(), result.message());
-        }
+        batch.fail(why.reason(), why.message());
         endHoldIfDrained();
         endTurn(batch);
         pumpLater();
+    }
+
+    /**
+     * A group may span several entries, and its rest must not overtake an entry that failed. Ratis refuses an entry within the call that
+     * submits it, so the rest is still at the head of the queue then.
+     */
+    private void rejectRestOfGroup(List<PendingAppend> failed, Rejected rejected) {
+        PendingAppend last = failed.get(failed.size() - 1);
+        List<PendingAppend> rest = new ArrayList<>(0);
+        synchronized (this) {
+            while (!queue.isEmpty() && queue.peek().isInGroupOf(last)) {
+                queuedBytes -= queue.peek().record().length();
+                rest.add(queue.poll());
+            }
+        }
+        rest.forEach(append -> append.answer(rejected));
     }
 
     private void endTurn(PendingBatch batch) {

@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.host.AppendListener;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.wal.log.AppendOutcome;
@@ -260,6 +261,38 @@ class RaftBatcherTest {
         narrow.append(List.of(next(0, never())));
         assertThat(narrow.queued()).as("another group, for which there is room").isEqualTo(3);
         assertThat(outcomes).hasSize(3);
+    }
+
+    /** Ratis refuses entries while it hands leadership over, and takes them again once that has failed. */
+    @Test
+    void theRestOfAGroupDoesNotOvertakeAnEntryThatWasRefused() {
+        List<PendingBatch> submitted = new ArrayList<>();
+        RaftBatcher refusing = new RaftBatcher(
+                new BatchLimits(1024, 1024, 2, MAX_IN_FLIGHT, QUEUE, 1 << 20),
+                () -> ready,
+                records -> new EntryBatch(CLUSTER, Generation.FIRST, 1, records),
+                batch -> {
+                    submitted.add(batch);
+                    return submitted.size() > 1
+                            ? new CompletableFuture<>()
+                            : CompletableFuture.completedFuture(
+                                    new RaftBatcher.SubmitResult(RejectReason.NOT_LEADER, "stepping down"));
+                },
+                turns);
+        AppendListener group = outcomes::put;
+        LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("x"));
+        PendingAppend ofAnother = next(0, never());
+        ready = false;
+        refusing.append(IntStream.range(0, 5)
+                .mapToObj(i -> new PendingAppend(record, WriteConcern.MAJORITY, never(), group, i))
+                .toList());
+        refusing.append(List.of(ofAnother));
+        ready = true;
+        refusing.pump();
+        assertThat(submitted).hasSize(2);
+        assertThat(submitted.get(1).appends()).containsExactly(ofAnother);
+        IntStream.range(0, 5).forEach(i -> assertRejected(i, RejectReason.NOT_LEADER));
+        assertThat(refusing.queuedBytes()).isZero();
     }
 
     /** Entries are large, and all but two turns are taken. */
