@@ -11,17 +11,22 @@ import io.quorate.statemachine.client.core.ShardEvent;
 import io.quorate.statemachine.client.core.WriterSettings;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.wire.ServerResponse.Location;
+import io.quorate.topology.Generation;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.wal.apply.BatchSequencer;
+import io.quorate.wal.apply.SessionLimits;
+import io.quorate.wal.apply.WriterSessions;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
@@ -46,7 +51,7 @@ class ShardCoreTest {
     private static final WriterSettings SETTINGS =
             new WriterSettings(60_000, 100, 250 * MILLI, 2 * SECOND, 10 * MILLI, 250 * MILLI);
 
-    private final ShardCore core = new ShardCore("orders", List.of(A, B), SETTINGS, new SplittableRandom(1));
+    private ShardCore core = new ShardCore("orders", List.of(A, B), SETTINGS, new SplittableRandom(1));
     private long now = 5;
 
     /** Of the shard that the nodes serve now. */
@@ -129,6 +134,35 @@ class ShardCoreTest {
         answered(A, opening, committed(40));
         assertThat(ready(A)).containsExactly(waiting);
         assertThat(waiting.life()).isEqualTo(life);
+    }
+
+    @Test
+    void anOrderedAppendThatAFullSessionRefusedIsNotOvertaken() {
+        core = new ShardCore("orders", List.of(A, B), SETTINGS.withOrdered(true), new SplittableRandom(1));
+        BatchSequencer log =
+                new BatchSequencer(new WriterSessions(new SessionLimits(1, 2, 1 << 20, 1 << 20, 60_000)), Lsn.ZERO, 0);
+        List<String> applied = new ArrayList<>();
+        Runnable roundTrip = () -> {
+            List<Append> sent = ready(A);
+            List<LogRecord> records = sent.stream().map(Append::record).toList();
+            EntryBatch batch = new EntryBatch(SharedLog.CLUSTER, Generation.FIRST, 1, records);
+            List<AppendOutcome> outcomes = log.apply(batch, 1, entry -> {
+                applied.add(entry.payload().utf8());
+                return ApplyResult.OK;
+            });
+            step(new ShardEvent.AppendsAnswered(A, sent, outcomes, Optional.empty()));
+        };
+        step(new ShardEvent.Submitted(List.of(append("a"), append("b"), append("c"))));
+        located(1, 1, 1);
+        roundTrip.run(); // opens the session
+        roundTrip.run();
+        assertThat(applied).as("the session holds two results").containsExactly("a", "b");
+
+        step(new ShardEvent.Submitted(List.of(append("d"))));
+        now += SECOND;
+        step(new ShardEvent.Tick());
+        roundTrip.run();
+        assertThat(applied).containsExactly("a", "b", "c", "d");
     }
 
     @Test

@@ -28,7 +28,7 @@ public class Append {
     /** Its place among all appends of the writer. */
     private long order;
 
-    /** The record as it is on the wire, the same for every attempt of a session; null before the first. */
+    /** The record as it is on the wire, with the same sequence in every attempt of a session; null before the first. */
     private LogRecord record;
     /** Which of the client's sessions the record belongs to, from 1; 0 for none. */
     private long session;

@@ -158,6 +158,11 @@ final class WriterBacklog {
             Append next = again.poll();
             next.setQueued(false);
             if (!next.isDone()) {
+                if (order.isStrict() && next.record().lowWater() < ring.lowWater()) {
+                    // With its old mark a full session would refuse it, and then take a later append, whose mark makes
+                    // room.
+                    next.encode(life, sessionNumber, writer, next.sequence(), ring.lowWater());
+                }
                 message.add(next);
             }
         }

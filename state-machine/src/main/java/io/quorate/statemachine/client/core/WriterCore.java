@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * The writer of one shard: what becomes of each attempt, and when the next is due. Its appends stand in a {@link WriterBacklog}.
  *
  * <p>An attempt that was answered as rejected had no effect; one that was lost, or answered as indeterminate, may have had. So an
- * append ends as rejected only if all its attempts were, and is otherwise sent again, in its session and with the same bytes, until
+ * append ends as rejected only if all its attempts were, and is otherwise sent again, in its session and with the same sequence, until
  * it is answered or its deadline passes.
  */
 final class WriterCore {
