@@ -46,6 +46,8 @@ final class ClusterCalls implements AutoCloseable {
             "query",
             "versions.survey",
             "log.tail",
+            OutcomeOperations.NAME,
+            ForkOperations.NAME,
             "objects.list",
             "snapshot.begin",
             "snapshot.read",
