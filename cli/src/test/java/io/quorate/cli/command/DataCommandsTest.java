@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class DataCommandsTest {
         assertFails(ExitCode.NOT_FOUND, "no key 'k1'", "kv", "get", "orders", "k1");
     }
 
+    @Tag("integration")
     @Test
     void aConcernThatIsNotMetIsSaidAndHasItsOwnCode() throws IOException {
         cluster.nodes().stop(3);

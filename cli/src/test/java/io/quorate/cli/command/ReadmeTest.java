@@ -18,7 +18,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,7 +44,6 @@ class ReadmeTest {
     }
 
     @Test
-    @Tag("integration")
     void aClusterWithMutualTlsIsMadeAsItSays() throws Exception {
         assumeTrue(ManualShell.isInstalled("openssl"), "openssl is not installed");
         List<String> blocks = ManualPage.of("docs/SECURITY.md").blocks("sh").stream()

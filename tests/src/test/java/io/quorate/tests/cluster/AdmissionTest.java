@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -142,6 +143,7 @@ class AdmissionTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void aMinorityAloneAnswersByTheDeadlineAndCommitsOnceItIsNoMinorityAnyMore() {
         try (InProcessCluster cluster =

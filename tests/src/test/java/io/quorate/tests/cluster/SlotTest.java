@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -169,6 +170,7 @@ class SlotTest {
                 .until(() -> Replicas.firstLoggedIndex(cluster, leader, shard) > index);
     }
 
+    @Tag("integration")
     @Test
     void aSlotThatHoldsBackTooMuchIsInvalidated() {
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), SlotTest::forgetful)) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class SnapshotInstallTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -80,7 +81,6 @@ class SnapshotInstallTest {
     }
 
     /** Nobody writes while the checkpoint is made: a shard with few writes must not keep its log for ever. */
-    @Tag("integration")
     @Test
     void theLogOfAQuietShardGoesBehindACheckpoint() {
         try (InProcessCluster cluster =

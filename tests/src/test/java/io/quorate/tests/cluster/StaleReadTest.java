@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class StaleReadTest {
     @TempDir
     Path directory;
 
+    @Tag("integration")
     @Test
     void ratisOwnLinearizableReadIsStaleOnAnIsolatedLeader() throws IOException {
         try (Partition partition = new Partition();

@@ -44,10 +44,12 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The state machine alone in three servers of the user's own: what it promises there without the shard host. */
+@Tag("integration")
 class EmbeddedGroupTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int KEYS = 10;

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,6 +85,7 @@ class EntryApplierCheckTest {
                 .kills(8);
     }
 
+    @Tag("integration")
     @Test
     void passesAnApplierWhoseProcessIsKilled() {
         assertThat(killed(new OpenRight()).check().interruptions()).isGreaterThanOrEqualTo(8);

@@ -13,6 +13,7 @@ import io.quorate.wal.log.Lsn;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class ReadyMadeApplicationsTest {
                 : LogCommand.append(Bytes.utf8("line " + random.nextInt())).encode();
     }
 
+    @Tag("integration")
     @Test
     void passesTheKeyValueApplication() {
         ApplicationCheck.of(KvApplication::new, ReadyMadeApplicationsTest::kvCommand)
@@ -65,6 +67,7 @@ class ReadyMadeApplicationsTest {
                 .check();
     }
 
+    @Tag("integration")
     @Test
     void passesTheLogApplication() {
         ApplicationCheck.of(LogApplication::new, ReadyMadeApplicationsTest::logCommand)
@@ -72,6 +75,7 @@ class ReadyMadeApplicationsTest {
                 .check();
     }
 
+    @Tag("integration")
     @Test
     void passesTheKeyValueApplicationOnRocksDb(@TempDir Path directory) {
         try (RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.local())) {

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class DamagedDirectoryTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void aTornTailIsCutAndTheNodeGoesOnWithWhatItHad() throws IOException {
         Path group = group();
@@ -171,6 +173,7 @@ class DamagedDirectoryTest {
         return said.toString();
     }
 
+    @Tag("integration")
     @Test
     void aDirectoryThatANewerReleaseWroteIsRefusedByFile() throws IOException {
         nodes.stop(VICTIM);

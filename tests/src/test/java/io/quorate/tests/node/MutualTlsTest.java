@@ -26,12 +26,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three nodes that speak mutual TLS with one another, with clients and with operators, and with nobody else. */
+@Tag("integration")
 class MutualTlsTest {
     private static final ShardId SHARD = new ShardId("orders");
     private static final Duration SHORT = Duration.ofSeconds(3);
