@@ -26,7 +26,7 @@ record Build(String name, String classPath) {
     /** Returns the build that the system property names, or else builds the commit; either has this module's test classes, too. */
     static Build release(String commit, Path directory) throws IOException, InterruptedException {
         String script = Baselines.DIRECTORY.resolve("release.sh").toString();
-        Answer built = finish(List.of("sh", script, System.getProperty(PROPERTY, commit)), directory);
+        CommandReply built = finish(List.of("sh", script, System.getProperty(PROPERTY, commit)), directory);
         assertThat(built.status())
                 .withFailMessage(
                         "There is no build of %s; -D%s=DIRECTORY names one.%n%s", commit, PROPERTY, built.err())
@@ -45,9 +45,9 @@ record Build(String name, String classPath) {
 
     /** Runs a command that must succeed, and returns its answer. */
     JsonNode run(String line, Path directory) throws IOException, InterruptedException {
-        Answer answer = equals(current())
-                ? Answer.of(line, directory)
-                : finish(java(MAIN, Answer.arguments(line, directory)), directory);
+        CommandReply answer = equals(current())
+                ? CommandReply.of(line, directory)
+                : finish(java(MAIN, CommandReply.arguments(line, directory)), directory);
         assertThat(answer.status())
                 .as("'%s' of the %s build: %s", line, name, answer)
                 .isZero();
@@ -62,7 +62,7 @@ record Build(String name, String classPath) {
         return command;
     }
 
-    private static Answer finish(List<String> command, Path directory) throws IOException, InterruptedException {
+    private static CommandReply finish(List<String> command, Path directory) throws IOException, InterruptedException {
         Path out = directory.resolve("command.out");
         Path err = directory.resolve("command.err");
         Process process = new ProcessBuilder(command)
@@ -73,7 +73,7 @@ record Build(String name, String classPath) {
             assertThat(process.waitFor(20, TimeUnit.MINUTES))
                     .as("%s ends", command)
                     .isTrue();
-            return new Answer(process.exitValue(), Files.readString(out), Files.readString(err));
+            return new CommandReply(process.exitValue(), Files.readString(out), Files.readString(err));
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();

@@ -44,7 +44,9 @@ final class DeclaredInterface {
             Files.writeString(
                     directory.resolve("preset.yaml"),
                     "{node: n1, listen: '127.0.0.1:7001', dataDirectory: n1, preset: " + preset + "}");
-            if (Answer.of("node --check --config @/preset.yaml", directory).status() == 0) {
+            if (CommandReply.of("node --check --config @/preset.yaml", directory)
+                            .status()
+                    == 0) {
                 snapshot.add("key node: preset takes " + preset);
             }
         }
@@ -109,7 +111,7 @@ final class DeclaredInterface {
     private static void addKeys(Snapshot snapshot, String kind, String file, String command, Path directory)
             throws IOException {
         Files.writeString(directory.resolve("probe.yaml"), file.replace("?", UNKNOWN + ": 1"));
-        String error = Answer.of(command + " @/probe.yaml", directory)
+        String error = CommandReply.of(command + " @/probe.yaml", directory)
                 .json()
                 .at("/error/message")
                 .asText();

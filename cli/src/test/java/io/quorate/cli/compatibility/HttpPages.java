@@ -42,7 +42,8 @@ final class HttpPages {
                 snapshot.add("route HEAD " + path);
                 snapshot.add("route GET " + path);
                 snapshot.addJson(
-                        "GET " + path, Answer.parse(send(address, "GET", path).body()));
+                        "GET " + path,
+                        CommandReply.parse(send(address, "GET", path).body()));
             }
             HttpResponse<String> metrics = send(address, "GET", "/metrics");
             snapshot.add("route GET /metrics: " + metrics.statusCode());
@@ -72,7 +73,8 @@ final class HttpPages {
                 .orElseThrow(() -> new AssertionError("POST " + APPLY + " does not name its receiver"));
         snapshot.addJson(
                 "POST " + APPLY,
-                Answer.parse(post(address, body, seal.seal(body, receiver)).body()));
+                CommandReply.parse(
+                        post(address, body, seal.seal(body, receiver)).body()));
     }
 
     private HttpResponse<String> post(String address, byte[] body, Map<String, String> headers)

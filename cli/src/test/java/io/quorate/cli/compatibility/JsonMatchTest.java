@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class JsonMatchTest {
     private static List<String> differences(String recorded, String actual) {
         return JsonMatch.differences(
-                Answer.parse(recorded.replace('\'', '"')), Answer.parse(actual.replace('\'', '"')));
+                CommandReply.parse(recorded.replace('\'', '"')), CommandReply.parse(actual.replace('\'', '"')));
     }
 
     @Test

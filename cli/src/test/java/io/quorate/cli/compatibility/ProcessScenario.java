@@ -36,11 +36,11 @@ final class ProcessScenario {
         String listen = "127.0.0.1:" + FreePorts.pick(1).get(0);
         Files.writeString(directory.resolve("n1.yaml"), "{node: n1, listen: '" + listen + "', dataDirectory: n1}");
         Path out = directory.resolve("n1.out");
-        String[] arguments = Answer.arguments("node --config @/n1.yaml --end-with-parent", directory);
+        String[] arguments = CommandReply.arguments("node --config @/n1.yaml --end-with-parent", directory);
         Process node = Build.current().start(out, directory.resolve("n1.log"), Build.MAIN, arguments);
         try {
             Recorder.eventually().until(() -> Files.readString(out).endsWith("\n"));
-            snapshot.addJson("quorate node", Answer.parse(Files.readString(out)));
+            snapshot.addJson("quorate node", CommandReply.parse(Files.readString(out)));
         } finally {
             node.destroyForcibly().onExit().join();
         }

@@ -38,15 +38,15 @@ final class Recorder {
     }
 
     JsonNode run(ExitCode expected, String line) {
-        return checkAndAdd(expected, line, answer -> true, Answer.of(line, directory));
+        return checkAndAdd(expected, line, answer -> true, CommandReply.of(line, directory));
     }
 
     /** Repeats a command until it ends as expected, and records only that answer. */
     void until(ExitCode expected, String line, Predicate<JsonNode> condition) {
-        eventually().untilAsserted(() -> checkAndAdd(expected, line, condition, Answer.of(line, directory)));
+        eventually().untilAsserted(() -> checkAndAdd(expected, line, condition, CommandReply.of(line, directory)));
     }
 
-    private JsonNode checkAndAdd(ExitCode expected, String line, Predicate<JsonNode> condition, Answer answer) {
+    private JsonNode checkAndAdd(ExitCode expected, String line, Predicate<JsonNode> condition, CommandReply answer) {
         assertThat(answer.status()).as("exit status of '%s': %s", line, answer).isEqualTo(expected.status());
         JsonNode json = answer.json();
         assertThat(condition.test(json)).as("answer of '%s': %s", line, json).isTrue();

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.OptionSpec;
 class SnapshotTest {
     private static Snapshot json(String text) {
         Snapshot snapshot = new Snapshot();
-        snapshot.addJson("status", Answer.parse(text.replace('\'', '"')));
+        snapshot.addJson("status", CommandReply.parse(text.replace('\'', '"')));
         return snapshot;
     }
 

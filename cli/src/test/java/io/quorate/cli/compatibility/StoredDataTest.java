@@ -67,9 +67,9 @@ class StoredDataTest {
     }
 
     private static void assertAnswer(String context, String command, String recorded) {
-        Answer answer = Answer.of(command, DataFixture.ROOT);
+        CommandReply answer = CommandReply.of(command, DataFixture.ROOT);
         assertThat(answer.status()).as("%s: %s", context, answer).isZero();
-        assertThat(JsonMatch.differences(Answer.parse(recorded), answer.json()))
+        assertThat(JsonMatch.differences(CommandReply.parse(recorded), answer.json()))
                 .as("%s", context)
                 .isEmpty();
     }

@@ -10,16 +10,16 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /** The exit status and the output of a command that ran with {@code --json}. */
-record Answer(int status, String out, String err) {
+record CommandReply(int status, String out, String err) {
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Runs a command of the build on the class path, in this JVM. */
-    static Answer of(String line, Path directory) {
+    static CommandReply of(String line, Path directory) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int status = Main.commandLine(new PrintWriter(out, true), new PrintWriter(err, true))
                 .execute(arguments(line, directory));
-        return new Answer(status, out.toString(), err.toString());
+        return new CommandReply(status, out.toString(), err.toString());
     }
 
     /** Splits a line at its spaces, replaces {@code @} by the directory, and adds a timeout that suits a busy machine. */
