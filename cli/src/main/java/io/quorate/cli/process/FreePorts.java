@@ -2,15 +2,19 @@ package io.quorate.cli.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -26,11 +30,17 @@ public final class FreePorts {
     /** What IANA reserves for them, where the system does not say. */
     private static final String USUALLY_OUTGOING = "49152 65535";
 
+    /**
+     * The UDP twin of each port that was picked, held until this process ends. No process picks a port whose twin is taken, so a port
+     * stays reserved before its node listens and while that node is down.
+     */
+    private static final Queue<DatagramSocket> RESERVATIONS = new ConcurrentLinkedQueue<>();
+
     private FreePorts() {}
 
     /**
-     * Picks distinct ports of 127.0.0.1. Another process may take one before it is used; then binding it fails by name and the
-     * caller picks again.
+     * Picks ports of 127.0.0.1 that no running process has picked before. A program that does not use this class may take one
+     * before it is used; then binding it fails by name and the caller picks again.
      */
     public static List<Integer> pick(int count) {
         Set<Integer> picked = new LinkedHashSet<>();
@@ -41,7 +51,7 @@ public final class FreePorts {
                         + " tries outside of " + outgoing[0] + " to " + outgoing[1]);
             }
             int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST + 1);
-            if ((port < outgoing[0] || port > outgoing[1]) && isFree(port)) {
+            if ((port < outgoing[0] || port > outgoing[1]) && reserve(port) && isFree(port)) {
                 picked.add(port);
             }
         }
@@ -59,6 +69,15 @@ public final class FreePorts {
         }
         String[] bounds = range.strip().split("\\s+");
         return new int[] {Integer.parseInt(bounds[0]), Integer.parseInt(bounds[1])};
+    }
+
+    /** Comes before {@link #isFree}, whose trial could otherwise keep another process from binding the port that it picked. */
+    private static boolean reserve(int port) {
+        try {
+            return RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+        } catch (SocketException taken) {
+            return false;
+        }
     }
 
     private static boolean isFree(int port) {

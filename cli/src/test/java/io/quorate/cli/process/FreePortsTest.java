@@ -24,6 +24,12 @@ class FreePortsTest {
         }
     }
 
+    /** Without the reservation, two random picks of this size would share a dozen ports. */
+    @Test
+    void aPortThatWasPickedAndIsNotInUseYetIsNotPickedAgain() {
+        assertThat(FreePorts.pick(600)).doesNotContainAnyElementsOf(FreePorts.pick(600));
+    }
+
     /** A connection to a port that nobody listens on could be given that very port, and would keep its owner from coming back. */
     @Test
     void noPortIsOfThoseThatOutgoingConnectionsAreGiven() throws IOException {
