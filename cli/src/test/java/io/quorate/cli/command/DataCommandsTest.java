@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that write and read keys and entries: what they do, print, and end with. */
+@Tag("integration")
 class DataCommandsTest {
     @TempDir
     private static Path directory;
@@ -90,7 +91,6 @@ class DataCommandsTest {
         assertFails(ExitCode.NOT_FOUND, "no key 'k1'", "kv", "get", "orders", "k1");
     }
 
-    @Tag("integration")
     @Test
     void aConcernThatIsNotMetIsSaidAndHasItsOwnCode() throws IOException {
         cluster.nodes().stop(3);

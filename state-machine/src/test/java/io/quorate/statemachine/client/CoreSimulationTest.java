@@ -6,9 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CoreSimulationTest {
+    @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
+    void theWriterKeepsItsPromisesInAShortSimulation(@ForAll long seed) {
+        new CoreSimulation(seed).run(600);
+    }
+
+    @net.jqwik.api.Tag("integration")
     @Property(tries = 1500, edgeCases = EdgeCasesMode.NONE)
     void everyAppendIsAnsweredOnceAppliedAtMostOnceAndNeverAfterARejection(@ForAll long seed) {
         new CoreSimulation(seed).run(600);
@@ -27,6 +34,7 @@ class CoreSimulationTest {
     }
 
     /** The test of the test. */
+    @Tag("integration")
     @Test
     void theSimulationFindsAWriterWhoseResendsWaitBehindOneThatHasNoRoom() {
         assertThatExceptionOfType(AssertionError.class)

@@ -39,10 +39,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What comes in wrong is refused by name, and the leader goes on leading in the same term. */
+@Tag("integration")
 class BadInputTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -7,12 +7,14 @@ import io.quorate.tests.history.RegisterAction.Read;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Histories as a chaos run leaves them; decided within the standard budget, which is counted in work and not in time.
  */
+@Tag("integration")
 class CheckerAtScaleTest {
     private static CheckResult check(List<Operation> history) {
         return new LinearizabilityChecker(CheckBudget.standard()).check(history);

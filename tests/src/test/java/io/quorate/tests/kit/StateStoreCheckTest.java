@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class StateStoreCheckTest {
         return error;
     }
 
+    @Tag("integration")
     @Test
     void passesAStoreInMemory() {
         CheckReport report = StateStoreCheck.of(new MemoryStateStores(), Path.of("memory"))
