@@ -55,6 +55,12 @@ class KillTest {
 
     @Test
     void acknowledgedEntriesSurviveAKillOfAllThreeAtOnce() throws Exception {
+        survives(1, (admin, kill) -> List.of(1, 2, 3));
+    }
+
+    @Test
+    @Tag("integration")
+    void acknowledgedEntriesSurviveTwoKillsOfAllThreeAtOnce() throws Exception {
         survives(2, (admin, kill) -> List.of(1, 2, 3));
     }
 

@@ -23,9 +23,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The kit passes what is right and catches each planted fault by its name. */
+@Tag("integration")
 class ApplicationCheckTest {
     private static ApplicationCheck check(Supplier<Application> application) {
         return ApplicationCheck.of(application, TestApplication::word)

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The kit passes what is right and catches each planted fault by its name. */
+@Tag("integration")
 class EntryApplierCheckTest {
     private static EntryApplierCheck<FileCounter> check(Fault fault) {
         return EntryApplierCheck.of(
@@ -85,7 +86,6 @@ class EntryApplierCheckTest {
                 .kills(8);
     }
 
-    @Tag("integration")
     @Test
     void passesAnApplierWhoseProcessIsKilled() {
         assertThat(killed(new OpenRight()).check().interruptions()).isGreaterThanOrEqualTo(8);

@@ -15,6 +15,12 @@ class PowerLossTest {
 
     @Test
     void whatWasDurableIsFoundAfterALossOfPowerAtAnyStep() {
+        SimulatedDisk.seeds(60).forEach(PowerLossTest::losePowerAtEveryStep);
+    }
+
+    @Test
+    @Tag("integration")
+    void whatWasDurableIsFoundInHundredsOfHistories() {
         SimulatedDisk.seeds(200).forEach(PowerLossTest::losePowerAtEveryStep);
     }
 
