@@ -21,6 +21,7 @@
   <modules>
     <module>topology</module>
     <module>wal</module>
+    <module>paxos</module>
     <module>archive-s3</module>
     <module>state-machine</module>
     <module>cli</module>
@@ -71,6 +72,7 @@
     <dependencies>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-topology</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-archive-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version></dependency>

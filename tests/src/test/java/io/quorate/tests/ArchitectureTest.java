@@ -15,8 +15,8 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.QueryResult;
-import io.quorate.statemachine.raft.PeriodicWork;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.ReplicatedLog;
@@ -38,6 +38,7 @@ class ArchitectureTest {
         "io.quorate.wal.slot..",
         "io.quorate.wal.ship..",
         "io.quorate.wal.stripe",
+        "io.quorate.paxos.core..",
         "io.quorate.statemachine.app..",
         "io.quorate.statemachine.replica..",
         "io.quorate.statemachine.wire..",
@@ -62,6 +63,8 @@ class ArchitectureTest {
             .definedBy("io.quorate.topology..")
             .layer("wal")
             .definedBy("io.quorate.wal..")
+            .optionalLayer("paxos")
+            .definedBy("io.quorate.paxos..")
             .layer("archive-s3")
             .definedBy("io.quorate.archive.s3..")
             .layer("state-machine")
@@ -77,7 +80,9 @@ class ArchitectureTest {
             .whereLayer("state-machine")
             .mayOnlyBeAccessedByLayers("cli", "tests")
             .whereLayer("wal")
-            .mayOnlyBeAccessedByLayers("archive-s3", "state-machine", "cli", "tests")
+            .mayOnlyBeAccessedByLayers("paxos", "archive-s3", "state-machine", "cli", "tests")
+            .whereLayer("paxos")
+            .mayNotBeAccessedByAnyLayer()
             .whereLayer("archive-s3")
             .mayOnlyBeAccessedByLayers("cli");
 

@@ -19,6 +19,7 @@ import java.util.UUID;
  * @param applyVersion version of the application's apply function that its log begins with, from 1
  * @param standby true if its log begins as a copy of another shard's
  * @param peers members at creation, at least one of them with a vote; no node twice
+ * @param consensus the engine that replicates it
  */
 public record ShardDescriptor(
         ClusterId cluster,
@@ -27,11 +28,13 @@ public record ShardDescriptor(
         String application,
         int applyVersion,
         boolean standby,
-        List<Peer> peers) {
+        List<Peer> peers,
+        Consensus consensus) {
     public ShardDescriptor {
         Objects.requireNonNull(cluster, "cluster");
         Objects.requireNonNull(shard, "shard");
         Objects.requireNonNull(generation, "generation");
+        Objects.requireNonNull(consensus, "consensus");
         Names.check("application", application);
         if (applyVersion < 1) {
             throw new IllegalArgumentException("shard " + shard + " with apply version " + applyVersion);
@@ -46,6 +49,18 @@ public record ShardDescriptor(
         if (peers.stream().noneMatch(peer -> peer.role().votes())) {
             throw new IllegalArgumentException("shard " + shard + " has no voter among its " + peers.size() + " peers");
         }
+    }
+
+    /** A shard that Raft replicates. */
+    public ShardDescriptor(
+            ClusterId cluster,
+            ShardId shard,
+            Generation generation,
+            String application,
+            int applyVersion,
+            boolean standby,
+            List<Peer> peers) {
+        this(cluster, shard, generation, application, applyVersion, standby, peers, Consensus.RAFT);
     }
 
     /** A shard that begins by itself. */
@@ -67,7 +82,12 @@ public record ShardDescriptor(
 
     /** The same shard with other peers. */
     public ShardDescriptor withPeers(List<Peer> others) {
-        return new ShardDescriptor(cluster, shard, generation, application, applyVersion, standby, others);
+        return new ShardDescriptor(cluster, shard, generation, application, applyVersion, standby, others, consensus);
+    }
+
+    /** The same shard with another engine. */
+    public ShardDescriptor withConsensus(Consensus other) {
+        return new ShardDescriptor(cluster, shard, generation, application, applyVersion, standby, peers, other);
     }
 
     /** Whether a replica that is opened with this descriptor is a witness. */

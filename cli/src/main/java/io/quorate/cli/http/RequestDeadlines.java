@@ -1,7 +1,7 @@
 package io.quorate.cli.http;
 
-import io.quorate.statemachine.raft.DaemonThreads;
-import io.quorate.statemachine.raft.PeriodicWork;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.concurrent.PeriodicWork;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,13 +1,13 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
-import io.quorate.statemachine.raft.DaemonThreads;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.HostConfig;
-import io.quorate.statemachine.raft.PeriodicWork;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.service.AdminException;

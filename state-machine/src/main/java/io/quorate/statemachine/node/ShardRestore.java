@@ -2,7 +2,7 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.raft.DaemonThreads;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveReading.Stage;
 import io.quorate.statemachine.ship.ArchiveRestore;

@@ -2,8 +2,8 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.raft.DaemonThreads;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.Batching;
 import io.quorate.topology.ShardId;

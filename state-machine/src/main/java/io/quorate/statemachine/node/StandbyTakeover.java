@@ -1,9 +1,9 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
-import io.quorate.statemachine.raft.DaemonThreads;
-import io.quorate.statemachine.raft.PeriodicWork;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;

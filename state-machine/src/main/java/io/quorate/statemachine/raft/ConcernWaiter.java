@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.quorum.QuorumRule;
+import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.LeaderDurable;
 import io.quorate.wal.log.WriteConcern;

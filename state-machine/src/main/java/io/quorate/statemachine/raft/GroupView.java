@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * What those who ask the other voters need to know of this replica's own group. Every call looks anew; but for {@link #self},
- * {@link #leads} and {@link #leader} each throws {@link GroupClosedException} where the group is closed.
+ * {@link #leads} and {@link #leader} each throws {@link io.quorate.wal.engine.GroupClosedException} where the group is closed.
  */
 interface GroupView {
     /**

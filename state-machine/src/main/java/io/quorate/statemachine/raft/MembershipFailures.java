@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.MembershipException.Fate;
 import java.util.concurrent.CompletionException;

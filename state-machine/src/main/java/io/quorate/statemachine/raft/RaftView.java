@@ -4,6 +4,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.quorum.VoterSets;
+import io.quorate.wal.engine.GroupClosedException;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
@@ -72,7 +73,7 @@ final class RaftView implements GroupView {
 
     /** @throws GroupClosedException if it is closed or removed */
     RaftServer.Division division() {
-        return open().orElseThrow(() -> new GroupClosedException(group));
+        return open().orElseThrow(() -> new GroupClosedException(group.toString()));
     }
 
     @Override

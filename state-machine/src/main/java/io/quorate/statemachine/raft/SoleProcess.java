@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;

@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.GroupClosedException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.raft.DaemonThreads;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.ship.ArchiveRestore.Until;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;

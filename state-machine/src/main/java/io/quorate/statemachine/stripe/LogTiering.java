@@ -1,8 +1,8 @@
 package io.quorate.statemachine.stripe;
 
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
-import io.quorate.statemachine.raft.DaemonThreads;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.segment.SealedSegment;

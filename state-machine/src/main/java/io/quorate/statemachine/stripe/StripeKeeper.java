@@ -1,9 +1,9 @@
 package io.quorate.statemachine.stripe;
 
 import com.codahale.metrics.MetricRegistry;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.raft.DaemonThreads;
-import io.quorate.statemachine.raft.PeriodicWork;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.chunk.ChunkNodes;

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.raft;
+package io.quorate.statemachine.concurrent;
 
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.raft;
+package io.quorate.statemachine.concurrent;
 
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.raft;
+package io.quorate.statemachine.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

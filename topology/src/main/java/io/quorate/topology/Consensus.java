@@ -1,0 +1,40 @@
+package io.quorate.topology;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The engine that replicates a shard, with the options that the shard was created with. Neither changes afterwards.
+ *
+ * @param engine the engine's name, for example {@code raft}
+ * @param options settings that only the engine interprets, sorted by name
+ */
+public record Consensus(String engine, Map<String, String> options) {
+    /** The default, and the engine of every shard that does not name one. */
+    public static final Consensus RAFT = of("raft");
+
+    /** @throws IllegalArgumentException if the name of the engine or of an option is not valid */
+    public Consensus {
+        Names.check("consensus engine", engine);
+        options = Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(options)));
+        options.keySet().forEach(option -> Names.check("consensus option", option));
+    }
+
+    /** Returns an engine without options. */
+    public static Consensus of(String engine) {
+        return new Consensus(engine, Map.of());
+    }
+
+    /** Returns the same engine with one option set. */
+    public Consensus with(String option, String value) {
+        Map<String, String> all = new TreeMap<>(options);
+        all.put(option, value);
+        return new Consensus(engine, all);
+    }
+
+    @Override
+    public String toString() {
+        return options.isEmpty() ? engine : engine + " " + options;
+    }
+}

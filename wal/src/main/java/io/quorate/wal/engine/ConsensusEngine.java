@@ -1,0 +1,43 @@
+package io.quorate.wal.engine;
+
+import io.quorate.topology.ShardDescriptor;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.UUID;
+
+/** One engine on one node, with all its groups. The node opens and deletes one group at a time, and those calls may block. */
+public interface ConsensusEngine extends Closeable {
+    /** How a group begins if the engine holds nothing of it. A group that the engine holds continues from what is on disk. */
+    enum Start {
+        /** The descriptor's peers are the first configuration. */
+        BOOTSTRAP,
+        /** The replica has no configuration and no vote until the leader adds it. */
+        JOIN
+    }
+
+    /** Returns true if the group is on this node's disk, whether or not it is open. */
+    boolean holds(UUID group);
+
+    /**
+     * Opens a group that is not open, and {@linkplain EngineContext#attach attaches} its replica. After this call, {@link #holds}
+     * is true and stays true after a power loss. If the call fails, the engine has closed the listener.
+     */
+    void open(ShardDescriptor shard, Start start) throws IOException;
+
+    /**
+     * Closes a group and then its listener, and keeps its data. Does nothing if the group is not open.
+     *
+     * @throws IOException if the group does not close in time, because its disk or its application hangs
+     */
+    void close(UUID group) throws IOException;
+
+    /**
+     * Deletes a closed group durably; may be repeated. The same peer may {@linkplain Start#JOIN join} the group again later, so the
+     * engine must remember whatever it needs to keep its earlier promises.
+     */
+    void delete(UUID group) throws IOException;
+
+    /** Closes all groups and stops the engine's threads. */
+    @Override
+    void close() throws IOException;
+}

@@ -1,0 +1,31 @@
+package io.quorate.wal.engine;
+
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** What a node gives to one of its engines. Thread-safe. */
+public interface EngineContext {
+    ClusterId cluster();
+
+    PeerId self();
+
+    /** Returns a directory that exists and belongs to this engine alone. */
+    Path directory();
+
+    /** Returns how long a leader may be silent before it is replaced. */
+    Duration electionTimeout();
+
+    /** Returns an upper bound for the length of a {@link Proposal#payload}. */
+    int maxPayloadBytes();
+
+    PeerTransport transport();
+
+    /**
+     * Creates the replica that a group drives. The engine calls this once each time it opens a group, and then calls {@link
+     * GroupListener#restore} before anything else. The node may query the group from this call on.
+     */
+    GroupListener attach(ShardDescriptor shard, ConsensusGroup group);
+}
