@@ -1,19 +1,20 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.transport.EngineTransport;
 import java.util.concurrent.Executor;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallExecutorSupplier;
 
 /**
- * Serves client streams on the transport's event loops, which saves a hand-over each way; leaves all other calls, Ratis' own and
+ * Serves the streams of clients and engines on the transport's event loops, which saves a hand-over each way; leaves all other calls, Ratis' own and
  * administrative ones that may block, to the server's pool. For {@code ServerBuilder.callExecutor}.
  */
 final class EventLoopCalls implements ServerCallExecutorSupplier {
     @Override
     public <Q, A> Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-        boolean stream =
-                QuorateMethods.CLIENT_SERVICE.equals(call.getMethodDescriptor().getServiceName());
+        String service = call.getMethodDescriptor().getServiceName();
+        boolean stream = QuorateMethods.CLIENT_SERVICE.equals(service) || EngineTransport.SERVICE.equals(service);
         return stream ? Runnable::run : null;
     }
 }
