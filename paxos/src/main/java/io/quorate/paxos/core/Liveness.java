@@ -1,0 +1,142 @@
+package io.quorate.paxos.core;
+
+import io.quorate.topology.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * Tracks which other nodes this node can exchange messages with, so that an idle group needs no heartbeat of its own. There is one
+ * instance per node, owned by one thread. Only liveness depends on it: a wrong verdict may cost an election, but no entry.
+ */
+public final class Liveness {
+    /** Takes the results. It must not call back. */
+    public interface Output {
+        /** Sends a ping, which may be lost. */
+        void ping(PeerId to, Ping ping);
+
+        /** Passes the event to {@link PaxosReplica#peerChanged} of every group. */
+        void changed(PeerId peer, PeerEvent event);
+    }
+
+    private static final int PINGS_PER_TIMEOUT = 4;
+
+    private static final class Link {
+        boolean watched;
+        boolean heard;
+        boolean reachable;
+        OptionalLong start = OptionalLong.empty();
+        long heardAt;
+        long wantedUntil;
+    }
+
+    private final Map<PeerId, Link> links = new TreeMap<>();
+    private final long timeoutMillis;
+    private final Output output;
+    private long start;
+    private long tickedAt;
+    private long nextPingAt;
+
+    /**
+     * @param start a random number that differs from that of the node's earlier processes
+     * @param timeoutMillis how long a peer may be silent
+     */
+    public Liveness(long now, long start, long timeoutMillis, Output output) {
+        this.start = start;
+        this.timeoutMillis = timeoutMillis;
+        this.output = output;
+        this.tickedAt = now;
+        this.nextPingAt = now;
+    }
+
+    /** Begins to ping a peer; may be repeated. A peer that watches this node is pinged in any case. */
+    public void watch(PeerId peer) {
+        Link link = links.computeIfAbsent(peer, id -> new Link());
+        if (!link.watched) {
+            link.watched = true;
+            ping(peer, link);
+        }
+    }
+
+    /** Stops pinging a peer that no group needs any more. */
+    public void unwatch(PeerId peer) {
+        Link link = links.get(peer);
+        if (link != null) {
+            link.watched = false;
+        }
+    }
+
+    /** Returns the peers that are reachable now, which a group must be told when it opens. */
+    public List<PeerId> reachable() {
+        return links.keySet().stream().filter(peer -> links.get(peer).reachable).toList();
+    }
+
+    /** Takes a ping that was addressed to this node's incarnation. */
+    public void receive(long now, PeerId from, Ping ping) {
+        Link link = links.computeIfAbsent(from, id -> new Link());
+        boolean restarted = link.start.isPresent() && link.start.getAsLong() != ping.start();
+        boolean news = !link.heard || restarted;
+        link.start = OptionalLong.of(ping.start());
+        link.heard = true;
+        link.heardAt = now;
+        if (ping.watching()) {
+            link.wantedUntil = now + 2 * timeoutMillis;
+        }
+        if (restarted) {
+            output.changed(from, PeerEvent.RESTARTED);
+        }
+        setReachable(from, link, ping.hearsYou());
+        if (news && (link.watched || ping.watching())) {
+            ping(from, link);
+        }
+    }
+
+    /** Reports that the stream to a peer broke. The peer is unreachable until its next ping. */
+    public void streamBroke(PeerId peer) {
+        Link link = links.get(peer);
+        if (link != null) {
+            link.heard = false;
+            setReachable(peer, link, false);
+        }
+    }
+
+    /** Reports that this node has closed a group, so that idle followers check whether it still leads theirs. */
+    public void groupClosed() {
+        start++;
+    }
+
+    /** Call this every {@link PaxosSettings#tickMillis}. */
+    public void tick(long now) {
+        // While this node was paused, it could not hear its peers, so that time does not count as their silence.
+        long pause = now - tickedAt > timeoutMillis / 2 ? now - tickedAt : 0;
+        tickedAt = now;
+        links.forEach((peer, link) -> {
+            link.heardAt = Math.min(now, link.heardAt + pause);
+            if (link.heard && now - link.heardAt >= timeoutMillis) {
+                link.heard = false;
+                setReachable(peer, link, false);
+            }
+        });
+        links.values().removeIf(link -> !link.watched && !link.heard);
+        if (now >= nextPingAt) {
+            nextPingAt = now + timeoutMillis / PINGS_PER_TIMEOUT;
+            links.forEach((peer, link) -> {
+                if (link.watched || now < link.wantedUntil) {
+                    ping(peer, link);
+                }
+            });
+        }
+    }
+
+    private void ping(PeerId peer, Link link) {
+        output.ping(peer, new Ping(start, link.heard, link.watched));
+    }
+
+    private void setReachable(PeerId peer, Link link, boolean reachable) {
+        if (link.reachable != reachable) {
+            link.reachable = reachable;
+            output.changed(peer, reachable ? PeerEvent.REACHABLE : PeerEvent.UNREACHABLE);
+        }
+    }
+}

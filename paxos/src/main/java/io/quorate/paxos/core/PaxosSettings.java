@@ -1,0 +1,86 @@
+package io.quorate.paxos.core;
+
+import io.quorate.topology.parity.StripeCodec;
+
+/**
+ * The limits and timeouts of a replica. No safety property depends on them, and members may use different ones.
+ *
+ * @param electionTimeoutMillis how long a leader may be silent, or without a majority
+ * @param stallTimeoutMillis how long a leader waits for its disk or for a commit before it steps down, and a candidate for its promises
+ * @param maxOpenSlots how many slots may be proposed but not committed
+ * @param windowBytes bounds each of: open slots, chosen slots kept in memory, and deliveries that are not applied; one entry may exceed it
+ * @param messageBytes bounds the {@linkplain Entry#weight weight} of the entries in a message or a load, unless there is only one
+ * @param dataShares K, the number of shares that restore a coded payload; 0 turns coding off
+ * @param codingThresholdBytes shorter payloads are never coded
+ */
+public record PaxosSettings(
+        long electionTimeoutMillis,
+        long stallTimeoutMillis,
+        int maxOpenSlots,
+        int windowBytes,
+        int messageBytes,
+        int dataShares,
+        int codingThresholdBytes) {
+    public PaxosSettings {
+        atLeast("electionTimeoutMillis", electionTimeoutMillis, 10);
+        atLeast("stallTimeoutMillis", stallTimeoutMillis, electionTimeoutMillis);
+        atLeast("maxOpenSlots", maxOpenSlots, 1);
+        atLeast("windowBytes", windowBytes, 1);
+        atLeast("messageBytes", messageBytes, 1);
+        atLeast("codingThresholdBytes", codingThresholdBytes, 1);
+        if (dataShares != 0) {
+            atLeast("dataShares", dataShares, 2);
+        }
+    }
+
+    /** Returns the defaults for an election timeout, without coding. */
+    public static PaxosSettings of(long electionTimeoutMillis) {
+        long stall = Math.max(5_000, 10 * electionTimeoutMillis);
+        return new PaxosSettings(electionTimeoutMillis, stall, 256, 32 << 20, 1 << 20, 0, 64 << 10);
+    }
+
+    /** Returns these settings with coding. */
+    public PaxosSettings withCoding(int shares, int thresholdBytes) {
+        return new PaxosSettings(
+                electionTimeoutMillis,
+                stallTimeoutMillis,
+                maxOpenSlots,
+                windowBytes,
+                messageBytes,
+                shares,
+                thresholdBytes);
+    }
+
+    /** Returns true if a group with this many voters codes its large payloads. Otherwise it uses full copies. */
+    public boolean codesWith(int voters) {
+        return dataShares > 0
+                && dataShares < voters
+                && dataShares <= voters / 2 + 1
+                && voters <= StripeCodec.MAX_CHUNKS;
+    }
+
+    /** @throws IllegalArgumentException if coding is on and impossible with this many voters */
+    public void checkCoding(int voters) {
+        if (dataShares > 0 && !codesWith(voters)) {
+            throw new IllegalArgumentException("coding with " + dataShares + " data shares needs "
+                    + Math.max(3, 2L * dataShares - 2) + " to " + StripeCodec.MAX_CHUNKS
+                    + " voters, so that a majority can restore an entry, but the shard has " + voters);
+        }
+    }
+
+    /** Returns how often to tick {@link Liveness} and every replica that is not idle. */
+    public long tickMillis() {
+        return electionTimeoutMillis / 10;
+    }
+
+    /** Returns how long a replica waits for an answer before it asks again. */
+    long retryMillis() {
+        return electionTimeoutMillis / 3;
+    }
+
+    private static void atLeast(String name, long value, long least) {
+        if (value < least) {
+            throw new IllegalArgumentException(name + " is " + value + ", but must be at least " + least);
+        }
+    }
+}

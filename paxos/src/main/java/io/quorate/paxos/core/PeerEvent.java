@@ -1,0 +1,11 @@
+package io.quorate.paxos.core;
+
+/** What {@link Liveness} tells every group of a node about another node. A peer is unreachable until an event says otherwise. */
+public enum PeerEvent {
+    /** Messages pass in both directions. */
+    REACHABLE,
+    /** The peer is silent, does not hear this node, or its stream broke. */
+    UNREACHABLE,
+    /** The peer has restarted or closed a group, so it may no longer lead what it led. */
+    RESTARTED
+}

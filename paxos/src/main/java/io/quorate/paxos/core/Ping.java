@@ -1,0 +1,10 @@
+package io.quorate.paxos.core;
+
+/**
+ * The heartbeat between two nodes, for all their groups.
+ *
+ * @param start changes whenever the sender restarts or closes a group
+ * @param hearsYou true if the sender has recently received a ping from the receiver
+ * @param watching true if the sender wants pings in return
+ */
+public record Ping(long start, boolean hearsYou, boolean watching) {}
