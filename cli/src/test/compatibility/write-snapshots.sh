@@ -15,7 +15,11 @@ trap 'rm -rf "$work"' EXIT
 # shellcheck disable=SC2086 # QUORATE_MVN may hold options
 ${QUORATE_MVN:-mvn} -B -q -f "$cli/../pom.xml" -pl cli -am test-compile dependency:build-classpath \
     -DincludeGroupIds=org.assertj,org.awaitility,org.hamcrest -Dmdep.outputFile="$work/libraries"
-classes=$jar:$cli/target/test-classes:$(cat "$work/libraries")
+# The scenarios name exit codes by an enum that the first release has in another package.
+support=io/quorate/cli/command/support
+mkdir -p "$work/fallback/$support"
+cp "$cli/target/classes/$support/ExitCode.class" "$work/fallback/$support/"
+classes=$jar:$work/fallback:$cli/target/test-classes:$(cat "$work/libraries")
 
 # Runs a scenario several times, and keeps the lines that all runs have.
 record() {

@@ -33,7 +33,7 @@ class SealedTypesTest {
             // message
             "io.quorate.statemachine.kv.client.KvWriteException.message", Set.of("LeaderDurable"),
             // log append, its only caller, always asks for a majority
-            "io.quorate.cli.command.Outcomes.committed", Set.of("LeaderDurable"),
+            "io.quorate.cli.command.support.Outcomes.committed", Set.of("LeaderDurable"),
             // why a frame is no entry: the end of the file and an entry are dealt with before
             "io.quorate.statemachine.raft.scan.TailJudge.explain", Set.of("End", "Entry"));
 

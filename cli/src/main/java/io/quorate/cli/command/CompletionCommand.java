@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.command.support.Output;
 import java.util.Map;
 import picocli.AutoComplete;
 import picocli.CommandLine;

@@ -1,5 +1,9 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
 import io.quorate.cli.demo.Demo;
 import io.quorate.cli.demo.DemoInputs;
 import io.quorate.cli.demo.DemoReport;

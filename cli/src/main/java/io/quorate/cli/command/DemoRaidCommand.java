@@ -1,5 +1,10 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
 import io.quorate.cli.demo.RaidDemo;
 import io.quorate.cli.demo.RaidReport;
 import io.quorate.cli.process.ProcessCluster;

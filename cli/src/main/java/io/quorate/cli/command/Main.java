@@ -1,5 +1,10 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.command.support.Commands;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ErrorReport;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.StandardOutput;
 import io.quorate.cli.text.ProcessArguments;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

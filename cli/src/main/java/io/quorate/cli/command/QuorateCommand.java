@@ -1,5 +1,25 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.command.bench.BenchCommand;
+import io.quorate.cli.command.cluster.InitCommand;
+import io.quorate.cli.command.cluster.LeaderCommand;
+import io.quorate.cli.command.cluster.NodeCommand;
+import io.quorate.cli.command.cluster.NodesCommand;
+import io.quorate.cli.command.cluster.PeersCommand;
+import io.quorate.cli.command.cluster.ShardsCommand;
+import io.quorate.cli.command.cluster.SnapshotCommand;
+import io.quorate.cli.command.cluster.StatusCommand;
+import io.quorate.cli.command.cluster.TopologyCommand;
+import io.quorate.cli.command.data.KvCommand;
+import io.quorate.cli.command.data.LogCommand;
+import io.quorate.cli.command.data.MirrorCommand;
+import io.quorate.cli.command.data.SlotsCommand;
+import io.quorate.cli.command.raid.RaidCommand;
+import io.quorate.cli.command.recovery.ArchiveCommand;
+import io.quorate.cli.command.recovery.RestoreCommand;
+import io.quorate.cli.command.recovery.StandbyCommand;
+import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.wal.WalCommand;
 import picocli.CommandLine.Command;
 
 /** The root: teaches, and has no action of its own. */

@@ -1,7 +1,7 @@
 /**
- * The {@code quorate} command: one class a command, and what they share (output as text or JSON, exit codes, error messages).
+ * The {@code quorate} command: its entry point, its root, and the demonstrations. The other commands are in subpackages, by group.
  *
  * <p>Guarantees: with {@code --json} standard output carries JSON and nothing else, errors included; exit codes are those of
- * {@link io.quorate.cli.command.ExitCode}; every command has a description and examples that parse. API: internal.
+ * {@link io.quorate.cli.command.support.ExitCode}; every command has a description and examples that parse. API: internal.
  */
 package io.quorate.cli.command;

@@ -4,6 +4,7 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.DirectoryArchiveStore;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.bench.BenchOptions;
 import io.quorate.cli.bench.BenchSystems;
 import io.quorate.cli.bench.load.OperationKind;
+import io.quorate.cli.command.bench.BenchArguments;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.wal.log.ReadConsistency;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,7 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.manual.ManualPage;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.http.HealthCheck;
 import io.quorate.cli.http.MetricsPage;
 import io.quorate.cli.http.NodeHttpServer;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.node.ConfigFile;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Listing;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

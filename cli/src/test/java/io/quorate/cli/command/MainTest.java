@@ -3,6 +3,8 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.ExitCode;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

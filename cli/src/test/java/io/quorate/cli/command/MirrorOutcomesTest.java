@@ -4,6 +4,7 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.NodeDaemon;
 import io.quorate.statemachine.client.ClientConfig;

@@ -2,6 +2,7 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.topology.NodeId;

@@ -4,6 +4,7 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.node.NodeDaemon;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;

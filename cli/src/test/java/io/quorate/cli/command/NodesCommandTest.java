@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.node.NodeDaemon;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.setting.PathText;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.command.support.ExitCode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

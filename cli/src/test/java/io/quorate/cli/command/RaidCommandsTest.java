@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.bench.load.LogAppends;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;

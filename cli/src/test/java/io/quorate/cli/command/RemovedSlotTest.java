@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.command.support.ExitCode;
 import java.io.FilterWriter;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.archive.s3.S3Access;
 import io.quorate.archive.s3.S3ArchiveStore;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;

@@ -6,6 +6,7 @@ import static io.quorate.cli.command.TwoClusters.awaitAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.EntryKind;

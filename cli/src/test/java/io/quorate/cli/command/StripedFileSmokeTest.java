@@ -2,6 +2,7 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.command.support.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.statemachine.raft.TlsFiles;
 import java.nio.file.Files;

@@ -3,6 +3,8 @@ package io.quorate.cli.command;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.StandardOutput;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.topology.ShardId;

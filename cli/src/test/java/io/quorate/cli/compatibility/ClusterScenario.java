@@ -1,12 +1,12 @@
 package io.quorate.cli.compatibility;
 
-import static io.quorate.cli.command.ExitCode.FAILED;
-import static io.quorate.cli.command.ExitCode.NOT_FOUND;
-import static io.quorate.cli.command.ExitCode.OK;
-import static io.quorate.cli.command.ExitCode.PARTLY;
-import static io.quorate.cli.command.ExitCode.REFUSED;
-import static io.quorate.cli.command.ExitCode.UNAVAILABLE;
-import static io.quorate.cli.command.ExitCode.USAGE;
+import static io.quorate.cli.command.support.ExitCode.FAILED;
+import static io.quorate.cli.command.support.ExitCode.NOT_FOUND;
+import static io.quorate.cli.command.support.ExitCode.OK;
+import static io.quorate.cli.command.support.ExitCode.PARTLY;
+import static io.quorate.cli.command.support.ExitCode.REFUSED;
+import static io.quorate.cli.command.support.ExitCode.UNAVAILABLE;
+import static io.quorate.cli.command.support.ExitCode.USAGE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.process.FreePorts;

@@ -1,7 +1,7 @@
 package io.quorate.cli.compatibility;
 
-import io.quorate.cli.command.ExitCode;
 import io.quorate.cli.command.Main;
+import io.quorate.cli.command.support.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

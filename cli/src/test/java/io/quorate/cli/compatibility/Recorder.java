@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.command.ExitCode;
 import io.quorate.cli.command.Main;
+import io.quorate.cli.command.support.ExitCode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Predicate;

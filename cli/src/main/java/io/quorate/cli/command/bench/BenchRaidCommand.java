@@ -1,0 +1,93 @@
+package io.quorate.cli.command.bench;
+
+import io.quorate.cli.bench.raid.RaidBenchmark;
+import io.quorate.cli.bench.raid.RaidReport;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.StripeOptions;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Striped files. */
+@Command(
+        name = "raid",
+        description = {
+            "Measures how fast files are striped over nodes, read, read without some of the nodes, and rebuilt.",
+            "",
+            "Starts as many node processes as a stripe has chunks, and spares. They share this machine and its disk with one another and"
+                    + " with whoever writes, so the disk is measured in turn. In the end a shard is appended to, with and without a"
+                    + " rebuild beside it."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {"  quorate bench raid", "  quorate bench raid --redundancy raid1:3 --file-mib 200 --json"})
+final class BenchRaidCommand implements Callable<Integer> {
+    @Mixin
+    private Output output;
+
+    @Mixin
+    private StripeOptions stripes;
+
+    @Option(
+            names = "--file-mib",
+            paramLabel = "N",
+            defaultValue = "512",
+            converter = Converters.Count.class,
+            description = "Size of the file. Default: ${DEFAULT-VALUE} MiB.")
+    private int fileMib;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "3",
+            converter = Converters.Count.class,
+            description = "How often it is written and read; the median counts. Default: ${DEFAULT-VALUE} rounds.")
+    private int rounds;
+
+    @Option(
+            names = "--warmup",
+            paramLabel = "TIME",
+            defaultValue = "60s",
+            converter = Converters.TimeOrNone.class,
+            description =
+                    "How long to write and read, and later to append, before the first round; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration warmup;
+
+    @Option(
+            names = "--max-rate",
+            paramLabel = "SIZE",
+            defaultValue = "20MiB",
+            converter = Converters.Pace.class,
+            description = "Of the rebuild beside which is appended, a second. Default: ${DEFAULT-VALUE}")
+    private long bytesPerSecond;
+
+    @Option(
+            names = "--duration",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            converter = Converters.Time.class,
+            description =
+                    "How long is appended before and after each rebuild; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration duration;
+
+    @Mixin
+    private BenchNodes nodes;
+
+    @Override
+    public Integer call() {
+        RaidBenchmark benchmark = new RaidBenchmark(
+                stripes.form(),
+                new RaidBenchmark.Extent((long) fileMib << 20, rounds, warmup, bytesPerSecond, duration),
+                nodes.arguments(),
+                output::progress);
+        RaidReport report = BenchNodes.measure(() -> benchmark.run(nodes.directory("raid"), nodes.keep()));
+        output.print(report, report.text());
+        return ExitCode.OK.status();
+    }
+}

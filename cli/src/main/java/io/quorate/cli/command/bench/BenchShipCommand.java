@@ -1,0 +1,90 @@
+package io.quorate.cli.command.bench;
+
+import io.quorate.cli.bench.ship.ShipBenchmark;
+import io.quorate.cli.bench.ship.ShipReport;
+import io.quorate.cli.command.support.BatchOptions;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
+import io.quorate.wal.ship.Compression;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Shipping to a standby. */
+@Command(
+        name = "ship",
+        description = {
+            "Measures how fast a standby receives and applies a log, and how fast that is restored from an archive.",
+            "",
+            "A shard on one node process, its standby on another: first with a log that is there already, then while the shard is written to as"
+                    + " fast as it goes. Both nodes share this machine with whoever writes."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {"  quorate bench ship", "  quorate bench ship --entries 20000 --value-bytes 65536 --json"})
+final class BenchShipCommand implements Callable<Integer> {
+    @Mixin
+    private Output output;
+
+    @Option(
+            names = "--entries",
+            paramLabel = "N",
+            defaultValue = "1000000",
+            converter = Converters.LargeCount.class,
+            description = "Entries that are there when the standby comes. Default: ${DEFAULT-VALUE} entries")
+    private int entries;
+
+    @Option(
+            names = "--value-bytes",
+            paramLabel = "BYTES",
+            defaultValue = "256",
+            converter = Converters.Size.class,
+            description = "Bytes of each entry. Default: ${DEFAULT-VALUE} bytes")
+    private int valueBytes;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "3",
+            converter = Converters.Count.class,
+            description = "How often a new standby receives them; the median counts. Default: ${DEFAULT-VALUE} rounds.")
+    private int rounds;
+
+    @Option(
+            names = "--duration",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            converter = Converters.Time.class,
+            description =
+                    "How long the shard is written to in the end; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration duration;
+
+    @Option(
+            names = "--compress",
+            paramLabel = "HOW",
+            defaultValue = "none",
+            description = "none, lz4 or zstd. Default: ${DEFAULT-VALUE}")
+    private Compression compression;
+
+    @Mixin
+    private BatchOptions batches;
+
+    @Mixin
+    private BenchNodes nodes;
+
+    @Override
+    public Integer call() {
+        ShipBenchmark benchmark = new ShipBenchmark(
+                new ShipBenchmark.Load(entries, valueBytes, rounds, duration, compression, batches.batching()),
+                nodes.arguments(),
+                output::progress);
+        ShipReport report = BenchNodes.measure(() -> benchmark.run(nodes.directory("ship"), nodes.keep()));
+        output.print(report, report.text());
+        return ExitCode.OK.status();
+    }
+}

@@ -1,0 +1,110 @@
+package io.quorate.cli.command.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.Output;
+import io.quorate.topology.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Leadership of a shard. */
+@Command(
+        name = "leader",
+        description = "Shows who leads a shard, hands leadership to another voter, and spreads leaders over the nodes.",
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "%nCommands:%n",
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {"  quorate leader show orders", "  quorate leader transfer orders n2", "  quorate leader balance"},
+        subcommands = {LeaderCommand.Show.class, LeaderCommand.Transfer.class, LeaderCommand.Balance.class})
+public final class LeaderCommand extends CommandGroup {
+    /** Shows. */
+    @Command(
+            name = "show",
+            description = "Shows who leads a shard, by its own word.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate leader show orders --json")
+    static final class Show extends OnOneShard implements Runnable {
+        @Override
+        public void run() {
+            JsonNode leader = cluster().admin(output()::progress, admin -> admin.leader(shard()));
+            output().print(
+                            leader,
+                            leader.path("self").asText() + " at "
+                                    + leader.path("address").asText() + ", epoch "
+                                    + leader.path("epoch").asLong());
+        }
+    }
+
+    /** Transfers. */
+    @Command(
+            name = "transfer",
+            description = "Hands leadership of a shard to the voter on a node. A no-op if it leads already.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate leader transfer orders n2")
+    static final class Transfer extends OnOneShard implements Runnable {
+        @Parameters(index = "1", paramLabel = "NODE", description = "Name of the node.")
+        private NodeId node;
+
+        @Override
+        public void run() {
+            cluster().admin(output()::progress, admin -> admin.transferLeadership(shard(), node));
+            output().print(
+                            Map.of("shard", shard().value(), "leader", node.value()),
+                            "shard " + shard() + " is led by " + node);
+        }
+    }
+
+    /** Balances. */
+    @Command(
+            name = "balance",
+            description = {
+                "Spreads the leaders of all shards over the nodes: after restarts and failures a few nodes may lead most of them, and do "
+                        + "most of the work.",
+                "Moves one after the other; each holds back the shard's writes for a moment. Safe to repeat."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate leader balance --dry-run", "  quorate leader balance"})
+    static final class Balance implements Callable<Integer> {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output output;
+
+        @Option(names = "--dry-run", description = "Change nothing; only say which leaders would move.")
+        private boolean dryRun;
+
+        @Override
+        public Integer call() {
+            JsonNode answer = cluster.admin(output::progress, admin -> admin.balanceLeaders(dryRun));
+            List<String> lines = new ArrayList<>();
+            boolean failed = false;
+            for (JsonNode move : answer.path("moves")) {
+                failed |= move.has("error");
+                lines.add("shard " + move.path("shard").asText() + " from "
+                        + move.path("from").asText() + " to " + move.path("to").asText()
+                        + (move.has("error") ? ": " + move.path("error").asText() : ""));
+            }
+            output.print(
+                    answer, lines.isEmpty() ? "leaders are spread evenly" : String.join(System.lineSeparator(), lines));
+            return (failed ? ExitCode.PARTLY : ExitCode.OK).status();
+        }
+    }
+}

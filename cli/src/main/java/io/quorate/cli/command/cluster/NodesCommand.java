@@ -1,0 +1,322 @@
+package io.quorate.cli.command.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.Confirmation;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.Failures;
+import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.wal.stripe.chunk.ChunkUse;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Nodes of the cluster. */
+@Command(
+        name = "nodes",
+        description = {
+            "Lists the nodes of the cluster; adds new ones, and removes those that are gone permanently.",
+            "",
+            "A node becomes part of a cluster by 'quorate init', by 'quorate nodes add', or when 'quorate peers add' makes it a member of"
+                    + " a shard. It stays on the list, dead or alive, until it is removed here."
+        },
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "%nCommands:%n",
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {"  quorate nodes list", "  quorate nodes remove n3 --yes"},
+        subcommands = {
+            NodesCommand.ListNodes.class,
+            NodesCommand.Add.class,
+            NodesCommand.Zone.class,
+            NodesCommand.Chunks.class,
+            NodesCommand.Remove.class
+        })
+public final class NodesCommand extends CommandGroup {
+    /** Lists. */
+    @Command(
+            name = "list",
+            description = {
+                "Lists the nodes of the cluster, whether each answers, the shards that it is a member of, and which chunks it gets.",
+                "",
+                "Exits with 0 also if some do not answer; see 'quorate status' for that."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate nodes list", "  quorate nodes list --json | jq '.nodes[] | select(.answers | not)'"})
+    static final class ListNodes implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output output;
+
+        @Override
+        public void run() {
+            ObjectNode nodes = cluster.admin(output::progress, ListNodes::look);
+            StringBuilder text = new StringBuilder();
+            for (JsonNode node : nodes.path("nodes")) {
+                text.append(String.format(
+                        "%-10s %-10s %-22s %-36s %s%s%n",
+                        node.path("node").asText(),
+                        node.path("zone").asText("-"),
+                        node.path("address").asText(),
+                        node.path("peer").asText(),
+                        chunks(node),
+                        node.path("answers").asBoolean()
+                                ? shards(node)
+                                : "does not answer; " + shards(node) + ": "
+                                        + node.path("problem").asText()));
+            }
+            output.print(nodes, text.toString().stripTrailing());
+        }
+
+        private static String chunks(JsonNode node) {
+            String use = node.path("chunks").asText();
+            return use.equals(ChunkUse.NORMAL.toString()) ? "" : "chunks: " + use + "; ";
+        }
+
+        private static String shards(JsonNode node) {
+            TreeSet<String> names = new TreeSet<>();
+            node.path("shards").forEach(shard -> names.add(shard.asText()));
+            return names.isEmpty() ? "member of no shard" : "member of " + String.join(", ", names);
+        }
+
+        private static ObjectNode look(ClusterAdmin admin) {
+            Map<String, JsonNode> statuses = new HashMap<>();
+            admin.status().forEach(status -> statuses.put(status.path("address").asText(), status));
+            JsonNode shards = admin.shards();
+            ObjectNode all = JsonNodeFactory.instance.objectNode();
+            all.putArray("nodes");
+            for (JsonNode known : admin.nodes().path("nodes")) {
+                all.withArray("/nodes").add(describe(known, shards, statuses));
+            }
+            return all;
+        }
+
+        private static ObjectNode describe(JsonNode known, JsonNode shards, Map<String, JsonNode> statuses) {
+            String peer = known.path("peer").asText();
+            String address = known.path("address").asText();
+            String name = peer.split("\\.")[0];
+            ObjectNode node = JsonNodeFactory.instance.objectNode();
+            node.put("node", name).put("peer", peer).put("address", address);
+            if (known.has("zone")) {
+                node.set("zone", known.path("zone"));
+            }
+            node.put("chunks", known.path("chunks").asText(ChunkUse.NORMAL.toString()));
+            JsonNode status = statuses.get(address);
+            String now = status == null ? "" : status.path("peer").asText();
+            node.put("answers", now.equals(peer));
+            if (!now.equals(peer)) {
+                node.put("problem", problem(status, now));
+            }
+            node.putArray("shards");
+            for (JsonNode record : shards.path("shards")) {
+                for (JsonNode member : record.path("descriptor").path("peers")) {
+                    if (member.path("id").asText().startsWith(name + ".")) {
+                        node.withArray("/shards").add(record.path("descriptor").path("shard"));
+                    }
+                }
+            }
+            return node;
+        }
+
+        private static String problem(JsonNode status, String now) {
+            if (status == null) {
+                return "it was not asked";
+            }
+            return now.isEmpty() ? Failures.plain(status.path("error").asText()) : now + " is at its address by now";
+        }
+    }
+
+    /** Adds. */
+    @Command(
+            name = "add",
+            description = {
+                "Makes a node part of the cluster, as a member of no shard.",
+                "",
+                "It can hold chunks of striped files then ('quorate raid'), and new shards may be placed on it. May be repeated."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate nodes add 10.0.0.7:7001")
+    static final class Add implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output output;
+
+        @Parameters(
+                paramLabel = "HOST:PORT",
+                converter = Converters.Address.class,
+                description = "Where the node listens.")
+        private String address;
+
+        @Override
+        public void run() {
+            Peer added = cluster.admin(output::progress, admin -> admin.addNode(address));
+            output.print(
+                    Map.of(
+                            "node", added.id().node().value(),
+                            "peer", added.id().toString(),
+                            "address", added.address()),
+                    "node " + added.id().node() + " at " + added.address() + " is part of the cluster");
+        }
+    }
+
+    /** Places. */
+    @Command(
+            name = "zone",
+            description = {
+                "Says what zone a node is in: a rack, a room, whatever fails at once.",
+                "",
+                "New shards and striped files are spread over as many zones as there are. A node without one counts as a zone of its own. What is"
+                        + " there already stays where it is. With DATACENTRE/ZONE they are spread over datacentres first."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {
+                "  quorate nodes zone n1 rack-a",
+                "  quorate nodes zone n1 east/rack-a",
+                "  quorate nodes zone n1 --none"
+            })
+    static final class Zone implements Runnable {
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output output;
+
+        @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
+        private NodeId node;
+
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "ZONE",
+                converter = Converters.ZoneName.class,
+                description = "Name of the zone.")
+        private String zone;
+
+        @Option(names = "--none", description = "The node is in no zone.")
+        private boolean none;
+
+        @Override
+        public void run() {
+            if (none == (zone != null)) {
+                throw new ParameterException(spec.commandLine(), "name a ZONE, or say --none");
+            }
+            JsonNode placed = cluster.admin(output::progress, admin -> admin.placeNode(node, none ? "" : zone));
+            output.print(placed, "node " + node + " is in " + (none ? "no zone" : "zone " + zone));
+        }
+    }
+
+    /** Sets aside. */
+    @Command(
+            name = "chunks",
+            description = {
+                "Says which chunks of striped files a node gets, in all shards.",
+                "",
+                "A spare gets none of new files, and rebuilds take it first, unless another node spreads a file better over zones. With none it"
+                        + " gets none at all, and the shards' leaders move what it has to others; 'quorate raid rebuild' does so at once."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate nodes chunks n7 spare", "  quorate nodes chunks n3 none"})
+    static final class Chunks implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output output;
+
+        @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
+        private NodeId node;
+
+        @Parameters(index = "1", paramLabel = "USE", description = "One of normal, spare, none.")
+        private ChunkUse use;
+
+        @Override
+        public void run() {
+            cluster.admin(output::progress, admin -> admin.useNode(node, use));
+            String gets =
+                    switch (use) {
+                        case NORMAL -> "gets chunks as any other";
+                        case SPARE -> "is a spare: it gets chunks from rebuilds only";
+                        case NONE -> "gets no chunks, and what it has will be moved to others";
+                    };
+            output.print(Map.of("node", node.value(), "chunks", use.toString()), "node " + node + " " + gets);
+        }
+    }
+
+    /** Removes. */
+    @Command(
+            name = "remove",
+            description = {
+                "Removes a node from the cluster permanently.",
+                "",
+                "For a machine that is dead, or that you gave up: take it out of each of its shards first ('quorate peers remove'),"
+                        + " then out of the cluster. Refused while a shard has it as a member, and while it is alive and serves any"
+                        + " shard. May be repeated.",
+                "",
+                "What the node still had to do, such as deleting its part of a removed shard, counts as done. So its disk never comes"
+                        + " back: a node that is started with it serves nothing, and says so. Start it with an empty data directory"
+                        + " to add it anew, under the same name if wanted: it is another peer then."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate nodes remove n3", "  quorate nodes remove n3 --yes"})
+    static final class Remove implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output output;
+
+        @Parameters(paramLabel = "NODE", description = "Name of the node.")
+        private NodeId node;
+
+        @Option(names = "--yes", description = "Do not ask whether its disk may be given up.")
+        private boolean confirmed;
+
+        @Override
+        public void run() {
+            JsonNode removed = cluster.admin(output::progress, admin -> {
+                JsonNode known = admin.removableNode(node);
+                if (!known.path("state").asText().equals("REMOVED")) {
+                    Confirmation.of(output)
+                            .require(
+                                    confirmed,
+                                    "node " + known.path("peer").asText() + " at "
+                                            + known.path("address").asText()
+                                            + " is removed for good: what is on its disk will never be used again");
+                }
+                return admin.removeNode(node);
+            });
+            output.print(removed, "node " + node + " is removed from the cluster");
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.quorate.cli.command.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.Output;
+import io.quorate.topology.ShardId;
+import java.util.OptionalInt;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Raises the versions of a shard's log. */
+@Command(
+        name = "upgrade",
+        description = {
+            "Raises the version of the apply function by which a shard's entries are applied.",
+            "",
+            "The new version is an entry of the log itself: every replica goes over to it at the same entry, so a rolling upgrade "
+                    + "cannot make them differ. First restart all nodes with a build that has the new version; until this command "
+                    + "they go on with the old one. Refused, naming the member, while one does not have it or does not answer.",
+            "",
+            "The feature level, which says what a log may hold, goes to the newest that all have along with it. That of 'meta' is the "
+                    + "cluster's: every node has to have it, and one without it is not let in any more.",
+            "",
+            "There is no way back: versions never go down."
+        },
+        mixinStandardHelpOptions = true,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {"  quorate shards upgrade orders --dry-run", "  quorate shards upgrade orders --apply-version 2"})
+final class ShardsUpgradeCommand implements Runnable {
+    @Mixin
+    private ClusterOptions cluster;
+
+    @Mixin
+    private Output output;
+
+    @Parameters(paramLabel = "SHARD", description = "Its name; 'meta' for the cluster's own.")
+    private ShardId shard;
+
+    @Option(
+            names = "--apply-version",
+            paramLabel = "N",
+            converter = Converters.Count.class,
+            description = "Version to go to. Default: the newest that all members have.")
+    private Integer applyVersion;
+
+    @Option(names = "--dry-run", description = "Change nothing; only say who stands against it.")
+    private boolean dryRun;
+
+    @Override
+    public void run() {
+        OptionalInt wanted = applyVersion == null ? OptionalInt.empty() : OptionalInt.of(applyVersion);
+        JsonNode answer = cluster.admin(output::progress, admin -> admin.upgradeShard(shard, wanted, dryRun));
+        output.print(answer, text(answer));
+    }
+
+    private String text(JsonNode answer) {
+        JsonNode before = answer.path("before");
+        JsonNode after = answer.path("wanted");
+        String step = step(before, after, "applyVersion", "apply version")
+                + (before.path("featureLevel").equals(after.path("featureLevel"))
+                        ? ""
+                        : ", and " + step(before, after, "featureLevel", "feature level"));
+        if (!answer.path("objections").isEmpty()) {
+            StringBuilder text = new StringBuilder("shard " + shard + " cannot go " + step + ":");
+            answer.path("objections")
+                    .forEach(why ->
+                            text.append(System.lineSeparator()).append("  ").append(why.asText()));
+            return text.toString();
+        }
+        if (answer.path("raised").asBoolean()) {
+            return "shard " + shard + " went " + step + " at lsn "
+                    + answer.path("lsn").asLong();
+        }
+        return before.equals(after)
+                ? "shard " + shard + " is at apply version "
+                        + before.path("applyVersion").asInt() + " already"
+                : "shard " + shard + " can go " + step;
+    }
+
+    private static String step(JsonNode before, JsonNode after, String field, String name) {
+        return "from " + name + " " + before.path(field).asInt() + " to "
+                + after.path(field).asInt();
+    }
+}

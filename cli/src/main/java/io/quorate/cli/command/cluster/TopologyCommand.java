@@ -1,0 +1,233 @@
+package io.quorate.cli.command.cluster;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.Confirmation;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
+import io.quorate.cli.topology.TopologyFile;
+import io.quorate.cli.topology.TopologyText;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.ClusterTopology;
+import io.quorate.topology.plan.Plan;
+import io.quorate.topology.plan.Step;
+import io.quorate.topology.plan.Topology;
+import io.quorate.topology.plan.Weaknesses;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The topology as a whole. */
+@Command(
+        name = "topology",
+        description = {
+            "Shows where nodes stand, which of them hold which shards, and which shard holds a key; changes that by a file.",
+            "",
+            "The file is YAML or JSON, as 'show' prints it, whole or in part: nodes, shards and routes that it does not name stay as they are. Of"
+                    + " a shard that it names the members are those, and no others."
+        },
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "%nCommands:%n",
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  quorate topology show > cluster.yaml",
+            "  quorate topology plan cluster.yaml",
+            "  quorate topology apply cluster.yaml --yes"
+        },
+        subcommands = {
+            TopologyCommand.Show.class,
+            TopologyCommand.Validate.class,
+            TopologyCommand.PlanFile.class,
+            TopologyCommand.Apply.class
+        })
+public final class TopologyCommand extends CommandGroup {
+    /** What they have in common. */
+    abstract static class OnCluster {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output output;
+
+        ClusterOptions cluster() {
+            return cluster;
+        }
+
+        Output output() {
+            return output;
+        }
+    }
+
+    /** Shows. */
+    @Command(
+            name = "show",
+            description = {
+                "Prints the topology of the cluster as YAML, or with --json as JSON: a file for 'plan' and 'apply'.",
+                "",
+                "What a shard would not survive stands beside it as a comment."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate topology show", "  quorate topology show --json | jq .routes"})
+    static final class Show extends OnCluster implements Runnable {
+        @Override
+        public void run() {
+            ClusterTopology.Look look = cluster()
+                    .admin(output()::progress, admin -> admin.topology().look());
+            String text = TopologyText.write(look.version(), look.topology());
+            output().print(json(text), text);
+        }
+
+        private static JsonNode json(String yaml) {
+            try {
+                return new ObjectMapper(new YAMLFactory()).readTree(yaml);
+            } catch (JsonProcessingException e) {
+                throw new IllegalStateException("what was written is no YAML: " + yaml, e);
+            }
+        }
+    }
+
+    /** Validates. */
+    @Command(
+            name = "validate",
+            description = {
+                "Checks a file without a cluster, and says what its shards would not survive.",
+                "",
+                "Exits with 2 if the file is wrong, naming each line. Weaknesses are no errors. 'quorate topology plan' compares the file with a"
+                        + " cluster."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate topology validate cluster.yaml")
+    static final class Validate implements Runnable {
+        @Mixin
+        private Output output;
+
+        @Parameters(paramLabel = "FILE", description = "The topology, in YAML or JSON.")
+        private Path file;
+
+        @Override
+        public void run() {
+            Topology topology = TopologyFile.read(file).topology();
+            List<String> weaknesses = new ArrayList<>();
+            topology.shards().forEach((shard, form) -> Weaknesses.of(form, topology)
+                    .forEach(line -> weaknesses.add("shard " + shard + ": " + line)));
+            output.print(
+                    Map.of("valid", true, "weaknesses", weaknesses),
+                    weaknesses.isEmpty() ? "valid" : "valid, but\n" + String.join(System.lineSeparator(), weaknesses));
+        }
+    }
+
+    /** What needs a file and a cluster. */
+    abstract static class OnFile extends OnCluster implements Runnable {
+        @Parameters(paramLabel = "FILE", description = "The topology that is wanted, in YAML or JSON.")
+        private Path file;
+
+        /**
+         * @param seen the cluster that the steps are for
+         * @param old whether the cluster has changed since the file was made from it
+         */
+        abstract void run(ClusterAdmin admin, List<Step> steps, ClusterTopology.Look seen, boolean old);
+
+        @Override
+        public void run() {
+            cluster().admin(output()::progress, admin -> {
+                TopologyFile wanted = TopologyFile.read(file);
+                ClusterTopology.Look now = admin.topology().look();
+                List<Step> steps = steps(now, wanted);
+                boolean old = wanted.version()
+                        .filter(version -> version != now.version())
+                        .isPresent();
+                run(admin, steps, now, old && !steps.isEmpty());
+                return now;
+            });
+        }
+
+        private static List<Step> steps(ClusterTopology.Look now, TopologyFile wanted) {
+            try {
+                return Plan.steps(now.topology(), wanted.topology(), now.silent());
+            } catch (IllegalArgumentException e) {
+                throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
+            }
+        }
+
+        final void print(List<Step> steps, String text) {
+            output().print(
+                            Map.of("steps", steps.stream().map(Step::toString).toList()),
+                            steps.isEmpty() ? "the cluster is as the file says" : text);
+        }
+    }
+
+    /** Plans. */
+    @Command(
+            name = "plan",
+            description = "Prints the steps that would make the cluster what a file says, and changes nothing.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate topology plan cluster.yaml")
+    static final class PlanFile extends OnFile {
+        @Override
+        void run(ClusterAdmin admin, List<Step> steps, ClusterTopology.Look seen, boolean old) {
+            if (old) {
+                output().progress("the cluster has changed since the file was made from it: these steps may undo that");
+            }
+            print(steps, steps.stream().map(Step::toString).collect(Collectors.joining(System.lineSeparator())));
+        }
+    }
+
+    /** Applies. */
+    @Command(
+            name = "apply",
+            description = {
+                "Makes the cluster what a file says, step by step; may be repeated, and goes on where it was.",
+                "",
+                "A shard's new members have caught up before others leave. A route is changed only if the shards that lose keys by that take no more"
+                        + " writes, so that nobody writes a key to the wrong one: docs/topology.md shows how a shard is split."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate topology apply cluster.yaml")
+    static final class Apply extends OnFile {
+        @Option(names = "--yes", description = "Do not ask whether the steps are wanted.")
+        private boolean confirmed;
+
+        @Override
+        void run(ClusterAdmin admin, List<Step> steps, ClusterTopology.Look seen, boolean old) {
+            if (old) {
+                throw new CommandFailure(
+                        ExitCode.REFUSED,
+                        "the cluster has changed since the file was made from it, be it by a part of the file: see 'quorate topology"
+                                + " plan', and take the line with the version out if its steps are right");
+            }
+            if (!steps.isEmpty() && !confirmed) {
+                steps.forEach(step -> output().progress(step.toString()));
+                Confirmation.of(output()).require(false, "this changes the cluster");
+                if (admin.topology().look().version() != seen.version()) {
+                    throw new CommandFailure(
+                            ExitCode.REFUSED,
+                            "the cluster has changed while this waited; nothing was done, run it again");
+                }
+            }
+            admin.topology().apply(seen, steps, step -> output().progress(step + " ..."));
+            print(steps, Amount.of(steps.size(), "step", "steps") + " done");
+        }
+    }
+}

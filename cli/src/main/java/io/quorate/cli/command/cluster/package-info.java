@@ -1,0 +1,2 @@
+/** The commands that run nodes and administer a cluster: status, shards, members, leaders and topologies. API: internal. */
+package io.quorate.cli.command.cluster;

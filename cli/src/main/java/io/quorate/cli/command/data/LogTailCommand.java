@@ -1,0 +1,266 @@
+package io.quorate.cli.command.data;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.EntryPrinter;
+import io.quorate.cli.command.support.EntryText;
+import io.quorate.cli.command.support.ErrorReport;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Failures;
+import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.Outage;
+import io.quorate.cli.command.support.ShardCondition;
+import io.quorate.statemachine.logapp.LogApplication;
+import io.quorate.statemachine.logapp.LogPage;
+import io.quorate.statemachine.subscribe.SameShard;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadUnavailableException;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Reads. */
+@Command(
+        name = "tail",
+        description = {
+            "Prints entries from an LSN on, one per line.",
+            "",
+            "Of a shard with application 'log', what it keeps: byte for byte to a pipe or a file, and with control characters "
+                    + "escaped to a terminal. Of any other, the commands as they lie in its leader's "
+                    + "log: those of 'kv' in words, of others with what is no text as \\xNN. That log is cut behind a checkpoint; "
+                    + "the first entry that is left is named.",
+            "",
+            "With --framed each is preceded by its length as 4 bytes, as 'log append --framed' takes it, and is never changed. With"
+                    + " --json, one object with the array 'entries' and 'next', the LSN to read on from.",
+            "",
+            "--follow goes on with what is appended, until it is interrupted: over failovers and restarts, which it tells on standard"
+                    + " error. With --json it prints an object for each entry, a line each. It fails once the shard is removed, also if another gets its name."
+        },
+        mixinStandardHelpOptions = true,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {"  quorate log tail audit --from 1", "  quorate log tail audit --from 1000 --follow --lsn"})
+final class LogTailCommand extends OnOneShard implements Callable<Integer> {
+    private static final long POLL_MILLIS = 100;
+    private static final long RETRY_MILLIS = 500;
+    private static final Duration LONG_POLL = Duration.ofSeconds(2);
+    /** Of one read that is repeated anyway. */
+    private static final Duration FOLLOW_PATIENCE = Duration.ofSeconds(5);
+
+    /** While nothing comes, which is also how a shorter log under the same name looks. */
+    private static final Duration COMPARE_EACH = Duration.ofSeconds(1);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--from",
+            paramLabel = "LSN",
+            defaultValue = "1",
+            converter = Converters.Position.class,
+            description = "LSN of the first entry to print. Default: ${DEFAULT-VALUE}")
+    private Lsn next;
+
+    @Option(
+            names = "--slot",
+            paramLabel = "NAME",
+            converter = Converters.SlotName.class,
+            description =
+                    "Begin after what a replication slot has confirmed, and confirm what was printed; see 'quorate slots'."
+                            + " Default: none.")
+    private String slot;
+
+    @Option(names = "--follow", description = "Go on with what is appended, until interrupted.")
+    private boolean follow;
+
+    @Option(names = "--lsn", description = "Print the LSN before each entry.")
+    private boolean lsn;
+
+    @Option(names = "--framed", description = "Print entries framed by lengths.")
+    private boolean framed;
+
+    @Option(
+            names = "--encoding",
+            paramLabel = "ENCODING",
+            defaultValue = "text",
+            description = "How lines are written: text, hex or base64. Default: ${DEFAULT-VALUE}")
+    private Encoding encoding;
+
+    /** Printed and not told to the slot's place yet. */
+    private int entries;
+
+    private long comparedNanos = System.nanoTime();
+
+    private final Outage outage = new Outage("log tail");
+    /** By the latest search. */
+    private Optional<String> leader = Optional.empty();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (framed && encoding != Encoding.TEXT) {
+            throw new ParameterException(spec.commandLine(), "--encoding applies to lines, not to --framed");
+        }
+        ShardDescriptor found = cluster().find(output()::progress, shard());
+        Optional<SlotPlace> place = Optional.ofNullable(slot).map(name -> new SlotPlace(cluster(), found, name));
+        if (place.isPresent()) {
+            next = place.get().begin();
+        }
+        OutputStream out = new BufferedOutputStream(System.out, 1 << 16); // which others still need: never closed
+        EntryPrinter printer = printer(found, out);
+        printer.begin();
+        try {
+            tail(found, printer, place);
+        } catch (RuntimeException | IOException e) {
+            CommandFailure failure = ErrorReport.failure(e, spec.commandLine().getErr());
+            ObjectNode error = ErrorReport.json(failure.code(), failure.getMessage());
+            if (printer.end(next, Optional.of(error))) {
+                return failure.code().status();
+            }
+            throw failure;
+        }
+        printer.end(next, Optional.empty());
+        return place.isPresent() && isOneObject() ? confirm(place.get()) : ExitCode.OK.status();
+    }
+
+    /** The object on standard output is whole: there is no room for an error there. */
+    private int confirm(SlotPlace place) {
+        try {
+            place.printed(next, entries, true);
+            return ExitCode.OK.status();
+        } catch (RuntimeException e) {
+            CommandFailure failure = ErrorReport.failure(e, spec.commandLine().getErr());
+            output().note("log tail: what was printed is not confirmed to slot " + slot + ": " + failure.getMessage());
+            return failure.code().status();
+        }
+    }
+
+    /** Of no use to its reader before it has ended. */
+    private boolean isOneObject() {
+        return output().json() && !follow;
+    }
+
+    private EntryPrinter printer(ShardDescriptor found, OutputStream out) {
+        if (output().json()) {
+            return follow ? EntryPrinter.objects(output()) : EntryPrinter.oneObject(output(), shard());
+        }
+        return framed ? EntryPrinter.frames(out) : EntryPrinter.lines(out, lsn, form(found.application()));
+    }
+
+    private EntryText.Form form(String application) {
+        boolean escaped = output().isTerminal() && application.equals(LogApplication.NAME);
+        return encoding != Encoding.TEXT || escaped
+                ? entry -> Bytes.utf8(encoding.field(entry))
+                : EntryText.of(application);
+    }
+
+    private Duration patience() {
+        boolean shorter = follow && FOLLOW_PATIENCE.compareTo(cluster().timeout()) < 0;
+        return shorter ? FOLLOW_PATIENCE : cluster().timeout();
+    }
+
+    private EntrySource source(ShardDescriptor found) {
+        Duration patience = patience();
+        Duration half = patience.dividedBy(2);
+        Duration wait = LONG_POLL.compareTo(half) < 0 ? LONG_POLL : half;
+        return EntrySource.of(found, cluster(), patience, follow ? wait : Duration.ZERO);
+    }
+
+    private void tail(ShardDescriptor first, EntryPrinter printer, Optional<SlotPlace> place)
+            throws IOException, InterruptedException {
+        EntrySource source = source(first);
+        try {
+            while (true) {
+                Optional<LogPage> page = read(source, first, place);
+                if (page.isEmpty()) {
+                    Optional<ShardDescriptor> again = findAgain();
+                    if (again.isPresent()) {
+                        source.close();
+                        source = source(again.get());
+                    }
+                    continue;
+                }
+                for (LogPage.Entry entry : page.get().entries()) {
+                    printer.print(entry);
+                }
+                printer.flush();
+                output().requireTaken();
+                boolean atEnd = page.get().next().equals(next);
+                next = page.get().next();
+                entries += page.get().entries().size();
+                if (place.isPresent() && !isOneObject()) {
+                    place.get().printed(next, entries, atEnd);
+                    entries = 0;
+                }
+                if (atEnd && !follow) {
+                    return;
+                }
+                if (atEnd) {
+                    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                }
+            }
+        } finally {
+            source.close();
+        }
+    }
+
+    /** Empty if it failed for a reason that passes, and somebody waits. */
+    private Optional<LogPage> read(EntrySource source, ShardDescriptor first, Optional<SlotPlace> place)
+            throws InterruptedException {
+        try {
+            LogPage page = source.read(next);
+            if (!page.next().equals(next) || System.nanoTime() - comparedNanos >= COMPARE_EACH.toNanos()) {
+                cluster().admin(trouble -> {}, patience(), admin -> {
+                    SameShard.require(admin, first);
+                    return first;
+                });
+                comparedNanos = System.nanoTime();
+            }
+            place.ifPresent(reader -> reader.requireActive(page));
+            if (outage.isOver()) {
+                output().note("log tail: goes on from lsn " + next
+                        + leader.map(node -> ", led by " + node).orElse(""));
+            }
+            return Optional.of(page);
+        } catch (RuntimeException e) {
+            retryOrFail(e);
+            return Optional.empty();
+        }
+    }
+
+    /** The shard may be elsewhere by now, or gone: then this fails. */
+    private Optional<ShardDescriptor> findAgain() throws InterruptedException {
+        try {
+            return Optional.of(cluster().admin(trouble -> {}, FOLLOW_PATIENCE, admin -> {
+                String peer = admin.leader(shard()).path("self").asText();
+                leader = Optional.of(ShardCondition.nodeOf(peer));
+                return admin.find(shard());
+            }));
+        } catch (RuntimeException e) {
+            retryOrFail(e);
+            return Optional.empty();
+        }
+    }
+
+    private void retryOrFail(RuntimeException e) throws InterruptedException {
+        CommandFailure failure = Failures.known(e).orElseThrow(() -> e);
+        boolean passes =
+                failure.code() == ExitCode.UNAVAILABLE || failure.getCause() instanceof ReadUnavailableException;
+        if (!follow || !passes) {
+            throw failure;
+        }
+        outage.goesOn(next, failure.getMessage(), System.nanoTime()).ifPresent(output()::note);
+        TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+    }
+}

@@ -1,0 +1,176 @@
+package io.quorate.cli.command.data;
+
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Failures;
+import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.Outage;
+import io.quorate.cli.command.support.ShardKinds;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.kv.KvCommand.Delete;
+import io.quorate.statemachine.kv.KvCommand.Put;
+import io.quorate.statemachine.kv.KvCommand.Write;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.statemachine.subscribe.KvFilter;
+import io.quorate.statemachine.subscribe.KvMirror;
+import io.quorate.statemachine.subscribe.KvSource;
+import io.quorate.statemachine.subscribe.SameShard;
+import io.quorate.statemachine.subscribe.Subscription;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.SlotCommand;
+import io.quorate.wal.slot.SlotCommand.Operation;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Keeps keys of two clusters the same. */
+@Command(
+        name = "mirror",
+        description = {
+            "Keeps keys of a key-value shard the same in a shard of another cluster, which has keys of its own besides; until interrupted.",
+            "",
+            "Unlike a standby the other shard takes writes. Nothing is lost or done twice, wherever and whenever this command is started again; a"
+                    + " second one of the same name is told to end. Two shards may mirror each other, if each key is written on one side only; what came from one goes no"
+                    + " further, also not to a third. A conditional write is copied only if its conditions held.",
+            "",
+            "Begins with what changes from now on: the shard gets a replication slot, which keeps the log until the other side has it. Where it"
+                    + " stands is kept there, under keys that begin with " + KvMirror.POSITIONS + "."
+        },
+        mixinStandardHelpOptions = true,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  quorate mirror orders b1:7001,b2:7001,b3:7001 --prefix eu/ --server a1:7001",
+            "  quorate mirror orders 127.0.0.1:7001 --into orders-copy --once"
+        })
+public final class MirrorCommand extends OnOneShard implements Runnable {
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    @Parameters(
+            index = "1",
+            paramLabel = "ADDRESS",
+            converter = Converters.NodeAddresses.class,
+            description = "host:port of nodes of the other cluster, separated by commas.")
+    private ShipTarget other;
+
+    @Option(names = "--into", paramLabel = "SHARD", description = "Name of the shard there. Default: the same.")
+    private ShardId into;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            defaultValue = "",
+            description = "Only keys that begin with it. Default: all.")
+    private String prefix;
+
+    @Option(
+            names = "--operation",
+            paramLabel = "KIND",
+            defaultValue = "all",
+            description = "Only such writes: put (nothing is removed there), delete, or all. Default: ${DEFAULT-VALUE}")
+    private Writes operation;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            defaultValue = "mirror",
+            converter = Converters.SlotName.class,
+            description = "Of the mirror, and of its replication slot. Default: ${DEFAULT-VALUE}")
+    private String name;
+
+    @Option(names = "--once", description = "End as soon as the other side has everything.")
+    private boolean once;
+
+    /** Kinds of writes. */
+    enum Writes {
+        PUT(Put.class),
+        DELETE(Delete.class),
+        ALL(Write.class);
+
+        private final Class<? extends Write> type;
+
+        Writes(Class<? extends Write> type) {
+            this.type = type;
+        }
+    }
+
+    @Override
+    public void run() {
+        ShardDescriptor from = cluster().find(output()::progress, shard());
+        ShardKinds.require(from, KvApplication.NAME);
+        SlotCommand slot = SlotCommand.of(Operation.CREATE, name);
+        cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), slot));
+        ShardId target = into == null ? shard() : into;
+        Outage outage = new Outage("mirror");
+        Lsn[] reached = {Lsn.ZERO};
+        int moved = 0;
+        while (true) {
+            try {
+                follow(from, target, outage, reached);
+                output().print(
+                                Map.of("shard", shard().value(), "into", target.value(), "lsn", reached[0].value()),
+                                "shard " + target + " has what shard " + shard() + " had up to entry " + reached[0]);
+                return;
+            } catch (KvMirror.MovedException e) {
+                if (++moved > 3) {
+                    throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
+                }
+                pause();
+            } catch (IllegalStateException e) {
+                throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
+            } catch (RuntimeException e) {
+                CommandFailure failure = Failures.known(e).orElseThrow(() -> e);
+                boolean passes = failure.code() == ExitCode.UNAVAILABLE || failure.code() == ExitCode.INDETERMINATE;
+                if (once || !passes) {
+                    throw failure;
+                }
+                outage.goesOn(reached[0], failure.getMessage(), System.nanoTime())
+                        .ifPresent(output()::note);
+                pause();
+            }
+        }
+    }
+
+    private void follow(ShardDescriptor from, ShardId target, Outage outage, Lsn[] reached) {
+        cluster().admin(trouble -> {}, admin -> {
+            try (QuorateClient here = cluster().client(from);
+                    QuorateClient there = cluster().clientOf(other.addresses())) {
+                KvMirror mirror = new KvMirror(
+                        new KvSource(admin, from, KvClient.of(here.shard(shard()))),
+                        KvClient.of(there.shard(target)),
+                        name,
+                        new KvFilter(operation.type, Bytes.utf8(prefix)),
+                        warning -> output().note("mirror: " + warning));
+                Subscription subscription = new Subscription(admin, shard(), name, entry -> true, mirror);
+                SameShard.require(admin, from); // as before an outage
+                boolean any;
+                do {
+                    any = subscription.deliver();
+                    reached[0] = subscription.delivered();
+                    if (outage.isOver()) {
+                        output().note("mirror: goes on from entry " + reached[0]);
+                    }
+                } while (any || !once);
+                return reached[0];
+            }
+        });
+    }
+
+    private static void pause() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(RETRY.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure(ExitCode.FAILED, "interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.quorate.cli.command.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.Confirmation;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.SlotCommand;
+import io.quorate.wal.slot.SlotCommand.Operation;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Replication slots. */
+@Command(
+        name = "slots",
+        description = {
+            "Named places of readers in a shard's log: what a reader has not confirmed stays, on every member.",
+            "",
+            "A slot is kept by the shard itself, so that it survives failovers and restarts. Read with 'quorate log tail SHARD --slot"
+                    + " NAME'."
+        },
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "%nCommands:%n",
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  quorate slots create orders billing --max-bytes 10000000000",
+            "  quorate log tail orders --slot billing --follow",
+            "  quorate slots list orders"
+        },
+        subcommands = {
+            SlotsCommand.ListSlots.class,
+            SlotsCommand.Create.class,
+            SlotsCommand.Confirm.class,
+            SlotsCommand.Pause.class,
+            SlotsCommand.Resume.class,
+            SlotsCommand.Drop.class
+        })
+public final class SlotsCommand extends CommandGroup {
+    /** Lists. */
+    @Command(
+            name = "list",
+            description = {
+                "Lists the slots of a shard: what each has confirmed, how far it lags, and how much log it holds back on the leader.",
+                "",
+                "The log is removed in whole segments, so that a slot may hold back some more than it needs."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate slots list orders")
+    static final class ListSlots extends OnOneShard implements Runnable {
+        @Override
+        public void run() {
+            JsonNode slots = cluster().admin(output()::progress, admin -> admin.slots(shard()));
+            StringBuilder text = new StringBuilder();
+            for (JsonNode slot : slots.path("slots")) {
+                text.append(String.format(
+                        "%-20s %-12s confirmed %d, %s behind, holds back %d bytes%s%n",
+                        slot.path("name").asText(),
+                        slot.path("condition").asText(),
+                        slot.path("confirmed").asLong(),
+                        Amount.entries(slot.path("lagEntries").asLong()),
+                        slot.path("heldBytes").asLong(),
+                        slot.path("maxBytes").asLong() > 0 ? " of at most " + slot.path("maxBytes") : ""));
+            }
+            output().print(
+                            slots,
+                            text.isEmpty()
+                                    ? "shard " + shard() + " has no slots"
+                                    : text.toString().stripTrailing());
+        }
+    }
+
+    /** What changes one slot. */
+    abstract static class OnOneSlot extends OnOneShard implements Runnable {
+        @Parameters(
+                index = "1",
+                paramLabel = "SLOT",
+                converter = Converters.SlotName.class,
+                description = "Name of the slot.")
+        private String slot;
+
+        abstract SlotCommand command(String name);
+
+        abstract String done();
+
+        @Override
+        public final void run() {
+            SlotCommand command = command(slot);
+            JsonNode answer = cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), command));
+            output().print(
+                            Map.of("shard", shard().value(), "slot", slot, "lsn", answer.path("lsn")),
+                            "slot " + slot + " of shard " + shard() + " " + done());
+        }
+    }
+
+    /** Creates. */
+    @Command(
+            name = "create",
+            description = {
+                "Creates a slot that begins after what is in the log now, or with an entry that other slots hold back.",
+                "",
+                "With --max-bytes it is invalidated once it holds back more: then its reader has to begin anew. Without, a reader that"
+                        + " never comes back fills the disks of all members."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate slots create orders billing --max-bytes 10000000000")
+    static final class Create extends OnOneSlot {
+        @Option(
+                names = "--from",
+                paramLabel = "LSN",
+                converter = Converters.Position.class,
+                description = "The first entry to read. Default: the next one.")
+        private Lsn from = Lsn.ZERO;
+
+        @Option(
+                names = "--max-bytes",
+                paramLabel = "BYTES",
+                defaultValue = "0",
+                converter = Converters.Room.class,
+                description = "Log that it may hold back on a member; 0 for any amount. Default: ${DEFAULT-VALUE}")
+        private long maxBytes;
+
+        @Override
+        SlotCommand command(String name) {
+            return new SlotCommand(Operation.CREATE, name, from, maxBytes);
+        }
+
+        @Override
+        String done() {
+            return "is created";
+        }
+    }
+
+    /** Confirms. */
+    @Command(
+            name = "confirm",
+            description = "Says that a slot's reader has everything up to an entry, so that it may go.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate slots confirm orders billing 120000")
+    static final class Confirm extends OnOneSlot {
+        @Parameters(
+                index = "2",
+                paramLabel = "LSN",
+                converter = Converters.Position.class,
+                description = "The last entry that the reader has.")
+        private Lsn lsn;
+
+        @Override
+        SlotCommand command(String name) {
+            return new SlotCommand(Operation.CONFIRM, name, lsn, 0);
+        }
+
+        @Override
+        String done() {
+            return "has confirmed entry " + lsn;
+        }
+    }
+
+    /** Pauses. */
+    @Command(
+            name = "pause",
+            description = "Stops all reading from a slot; the log is held back as before.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate slots pause orders billing")
+    static final class Pause extends OnOneSlot {
+        @Override
+        SlotCommand command(String name) {
+            return SlotCommand.of(Operation.PAUSE, name);
+        }
+
+        @Override
+        String done() {
+            return "is paused";
+        }
+    }
+
+    /** Resumes. */
+    @Command(
+            name = "resume",
+            description = "Ends a pause.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate slots resume orders billing")
+    static final class Resume extends OnOneSlot {
+        @Override
+        SlotCommand command(String name) {
+            return SlotCommand.of(Operation.RESUME, name);
+        }
+
+        @Override
+        String done() {
+            return "is active";
+        }
+    }
+
+    /** Drops. */
+    @Command(
+            name = "drop",
+            description = "Removes a slot: what only it needed goes.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate slots drop orders billing --yes")
+    static final class Drop extends OnOneSlot {
+        @Option(names = "--yes", description = "Do not ask whether its reader is gone.")
+        private boolean confirmed;
+
+        @Override
+        SlotCommand command(String name) {
+            Confirmation.of(output())
+                    .require(confirmed, "what slot " + name + " has not read will be gone for its reader");
+            return SlotCommand.of(Operation.DROP, name);
+        }
+
+        @Override
+        String done() {
+            return "is dropped";
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The commands that write and read the data of a shard: logs, keys, slots and mirrors. API: internal. */
+package io.quorate.cli.command.data;

@@ -1,0 +1,43 @@
+package io.quorate.cli.command.raid;
+
+import io.quorate.statemachine.node.ShardSnapshot;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.stripe.StripedObject;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Writes a shard's state as a striped file. */
+@Command(
+        name = "snapshot",
+        description = {
+            "Writes a shard's state, as it is at one entry, as a striped file; 'quorate restore --snapshot' makes a new shard of it.",
+            "",
+            "Writes go on meanwhile. The file is lost with SHARD: to outlive the shard that it is of, it has to be another one's (--of)."
+        },
+        mixinStandardHelpOptions = true,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  quorate raid snapshot orders state/monday",
+            "  quorate raid snapshot backups orders/monday --of orders --redundancy rs:10+4"
+        })
+final class RaidSnapshot extends RaidFiles.OnNewFile {
+    @Option(names = "--of", paramLabel = "SHARD", description = "Whose state it is. Default: that of the file's shard.")
+    private ShardId of;
+
+    @Override
+    public void run() {
+        ShardId source = of == null ? shard() : of;
+        cluster().admin(output()::progress, admin -> {
+            try (ShardSnapshot state = new ShardSnapshot(admin, source)) {
+                StripedObject written = objects(store -> write(store, state, 0));
+                print(
+                        written,
+                        "has shard " + source + " at entry " + state.lsn(),
+                        Map.of("of", source.value(), "lsn", state.lsn().value()));
+                return written;
+            }
+        });
+    }
+}

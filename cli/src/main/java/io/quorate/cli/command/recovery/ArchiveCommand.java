@@ -1,0 +1,293 @@
+package io.quorate.cli.command.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.Confirmation;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchiveCheck;
+import io.quorate.wal.archive.ArchiveManifest;
+import io.quorate.wal.archive.ArchivePiece;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.Compression;
+import io.quorate.wal.slot.SlotCommand;
+import io.quorate.wal.slot.SlotCommand.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Archives: the log of a shard outside of the cluster. */
+@Command(
+        name = "archive",
+        description = {
+            "Keeps a shard's log, and now and then its state, outside of the cluster, to go back to any moment.",
+            "",
+            "The shard's leader writes there what has been committed; nobody waits for that, and nothing is lost while the archive is away:"
+                    + " the log stays in the cluster until it is archived. 'quorate restore' makes a shard of it."
+        },
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "%nCommands:%n",
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  quorate archive start orders /mnt/archive/orders --keep 720h",
+            "  quorate archive list /mnt/archive/orders",
+            "  quorate archive verify /mnt/archive/orders"
+        },
+        subcommands = {
+            ArchiveCommand.Start.class,
+            ArchiveCommand.Stop.class,
+            ArchiveCommand.ListPieces.class,
+            ArchiveCommand.Verify.class
+        })
+public final class ArchiveCommand extends CommandGroup {
+    private static final String SLOT = "archive";
+
+    /** Starts. */
+    @Command(
+            name = "start",
+            description = {
+                "Begins to archive a shard.",
+                "",
+                "All nodes of the shard must find a directory under the same path: a network file system. For S3 they take credentials as the"
+                        + " AWS tools do, and the rest from 's3' in their configuration. An archive that is there already goes"
+                        + " on, if it is of this shard. How it comes along is shown by 'quorate standby list'.",
+                "",
+                "First each voter writes and deletes a small object there. The command is refused if the leader cannot, and warns of"
+                        + " other voters that cannot."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate archive start orders /mnt/archive/orders --flush 10s --keep 720h")
+    static final class Start extends OnOneShard implements Runnable {
+        @Parameters(
+                index = "1",
+                paramLabel = "PLACE",
+                converter = Converters.Place.class,
+                description = "A directory, or s3://bucket/prefix; without spaces.")
+        private String place;
+
+        @Option(
+                names = "--flush",
+                paramLabel = "TIME",
+                defaultValue = "60s",
+                converter = Converters.Time.class,
+                description =
+                        "An entry waits at most this long for others; a bare number is seconds. Default: ${DEFAULT-VALUE}")
+        private Duration flush;
+
+        @Option(
+                names = "--state-every",
+                paramLabel = "TIME",
+                defaultValue = "24h",
+                converter = Converters.Span.class,
+                description =
+                        "How often the whole state is archived, too: a restore begins there. Default: ${DEFAULT-VALUE}")
+        private Duration state;
+
+        @Option(
+                names = "--keep",
+                paramLabel = "TIME",
+                defaultValue = "0s",
+                converter = Converters.Span.class,
+                description = "How far back a restore must reach; 0s for everything. Default: ${DEFAULT-VALUE}")
+        private Duration keep;
+
+        @Option(
+                names = "--max-backlog",
+                paramLabel = "BYTES",
+                defaultValue = "0",
+                converter = Converters.Room.class,
+                description =
+                        "The shard refuses writes while more of its log is not archived; 0 for any amount. Default: ${DEFAULT-VALUE}")
+        private long maxBacklogBytes;
+
+        @Option(
+                names = "--compress",
+                paramLabel = "HOW",
+                defaultValue = "zstd",
+                description = "none, lz4 (quick) or zstd (smaller). Default: ${DEFAULT-VALUE}")
+        private Compression compression;
+
+        @Option(names = "--no-check", description = "Start even if the shard's leader cannot write to the place now.")
+        private boolean unchecked;
+
+        @Override
+        public void run() {
+            String target;
+            try {
+                target = new ArchiveTarget(
+                                ArchiveOptions.forNodes(place), compression, flush, state, keep, maxBacklogBytes)
+                        .toString();
+            } catch (IllegalArgumentException e) {
+                throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
+            }
+            SlotCommand command = new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false);
+            JsonNode answer = cluster().admin(output()::progress, admin -> {
+                if (!unchecked) {
+                    admin.checkArchive(shard(), ArchiveOptions.forNodes(place)).forEach(output()::note);
+                }
+                return admin.changeSlot(shard(), command);
+            });
+            output().print(
+                            Map.of("shard", shard().value(), "place", place, "lsn", answer.path("lsn")),
+                            "shard " + shard() + " is archived to " + place);
+        }
+    }
+
+    /** Stops. */
+    @Command(
+            name = "stop",
+            description = "Archives a shard no more; what is there stays.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate archive stop orders --yes")
+    static final class Stop extends OnOneShard implements Runnable {
+        @Option(names = "--yes", description = "Do not ask whether what is written from now on may be missing.")
+        private boolean confirmed;
+
+        @Override
+        public void run() {
+            Confirmation.of(output())
+                    .require(confirmed, "what shard " + shard() + " is told from now on is not archived");
+            SlotCommand command = SlotCommand.of(Operation.DROP, SLOT);
+            JsonNode answer = cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), command));
+            output().print(
+                            Map.of("shard", shard().value(), "lsn", answer.path("lsn")),
+                            "shard " + shard() + " is archived no more");
+        }
+    }
+
+    /** Lists. */
+    @Command(
+            name = "list",
+            description = "Shows what an archive can restore.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate archive list /mnt/archive/orders --json")
+    static final class ListPieces implements Runnable {
+        @Mixin
+        private Output output;
+
+        @Mixin
+        private ArchiveOptions archive;
+
+        @Parameters(
+                paramLabel = "PLACE",
+                converter = Converters.Place.class,
+                description = "Where the archive is: a directory, or s3://bucket/prefix.")
+        private String place;
+
+        @Override
+        public void run() {
+            ArchiveManifest manifest = archive.open(place).manifest();
+            List<Map<String, Object>> pieces = manifest.pieces().stream()
+                    .map(piece -> Map.<String, Object>of(
+                            "kind", piece.kind().name().toLowerCase(Locale.ROOT),
+                            "first", piece.first().value(),
+                            "last", piece.last().value(),
+                            "fromMillis",
+                                    manifest.times()
+                                            .of(piece.first(), piece.fromMillis())
+                                            .toEpochMilli(),
+                            "toMillis",
+                                    manifest.times()
+                                            .of(piece.last(), piece.toMillis())
+                                            .toEpochMilli(),
+                            "bytes", piece.bytes()))
+                    .toList();
+            long bytes =
+                    manifest.pieces().stream().mapToLong(ArchivePiece::bytes).sum();
+            output.print(
+                    Map.of(
+                            "shard", manifest.shard().value(),
+                            "application", manifest.application(),
+                            "version", manifest.version(),
+                            "end", manifest.end().value(),
+                            "pieces", pieces),
+                    "shard " + manifest.shard() + " (application " + manifest.application() + "): can restore "
+                            + manifest.range() + "; " + Amount.of(pieces.size(), "piece", "pieces") + ", " + bytes
+                            + " bytes");
+        }
+    }
+
+    /** Verifies. */
+    @Command(
+            name = "verify",
+            description = "Reads all of an archive, and checks that it is whole: without restoring it.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate archive verify /mnt/archive/orders")
+    static final class Verify implements Callable<Integer> {
+        @Mixin
+        private Output output;
+
+        @Mixin
+        private ArchiveOptions archive;
+
+        @Parameters(
+                paramLabel = "PLACE",
+                converter = Converters.Place.class,
+                description = "Where the archive is: a directory, or s3://bucket/prefix.")
+        private String place;
+
+        @Override
+        public Integer call() {
+            Archive found = archive.open(place);
+            List<String> problems = new ArrayList<>(found.manifest().holes());
+            long entries = 0;
+            for (ArchivePiece piece : found.manifest().pieces()) {
+                output.progress("reading " + piece.name());
+                try {
+                    ArchiveCheck check = new ArchiveCheck(piece);
+                    found.read(piece, check::read);
+                    check.end();
+                    entries += check.entries();
+                } catch (IOException e) {
+                    problems.add(e.getMessage());
+                }
+            }
+            List<String> strays;
+            try {
+                strays = found.strays();
+            } catch (IOException e) {
+                throw ArchiveOptions.failure(e);
+            }
+            StringBuilder text = new StringBuilder();
+            problems.forEach(problem -> text.append(problem).append(System.lineSeparator()));
+            text.append(problems.isEmpty() ? "whole: " : "NOT WHOLE: ")
+                    .append(Amount.entries(entries))
+                    .append(" in ")
+                    .append(Amount.of(found.manifest().pieces().size(), "piece", "pieces"));
+            if (!strays.isEmpty()) {
+                text.append("; ")
+                        .append(Amount.of(strays.size(), "object belongs", "objects belong"))
+                        .append(" to no piece, and may be removed if nobody writes just now: ")
+                        .append(strays);
+            }
+            output.print(
+                    Map.of("whole", problems.isEmpty(), "entries", entries, "problems", problems, "strays", strays),
+                    text.toString());
+            return problems.isEmpty() ? ExitCode.OK.status() : ExitCode.FAILED.status();
+        }
+    }
+}

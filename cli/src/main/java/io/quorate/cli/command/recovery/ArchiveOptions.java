@@ -1,0 +1,66 @@
+package io.quorate.cli.command.recovery;
+
+import io.quorate.archive.s3.S3Access;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.node.ArchivePlaces;
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** Which archive to read. */
+final class ArchiveOptions {
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            converter = Converters.ArchiveKeyFile.class,
+            description = "The nodes' archiveKey, where the archive is encrypted. Default: it is not.")
+    private Bytes key;
+
+    @Option(
+            names = "--s3-endpoint",
+            paramLabel = "URL",
+            converter = Converters.HttpUrl.class,
+            description =
+                    "Server of an archive at s3://bucket/prefix. Default: AWS. Credentials are found as the AWS tools do.")
+    private URI s3Endpoint;
+
+    @Option(
+            names = "--s3-region",
+            paramLabel = "NAME",
+            converter = Converters.Text.class,
+            description = "Region of that server. Default: AWS_REGION or that of the AWS profile, else us-east-1.")
+    private String s3Region;
+
+    /** @throws CommandFailure if there is none */
+    Archive open(String place) {
+        S3Access s3 = new S3Access(
+                Optional.ofNullable(s3Endpoint),
+                s3Region == null ? S3Access.DEFAULT_REGION : s3Region,
+                Optional.empty());
+        try {
+            return Archive.find(new ArchivePlaces(Optional.ofNullable(key), s3).open(place))
+                    .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "there is no archive at " + place));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /** A place as nodes are told it, which have another working directory. */
+    static String forNodes(String place) {
+        return place.startsWith("s3://")
+                ? place
+                : Path.of(place).toAbsolutePath().normalize().toString();
+    }
+
+    static CommandFailure failure(IOException e) {
+        return new CommandFailure(ExitCode.FAILED, String.valueOf(e.getMessage()), e);
+    }
+}

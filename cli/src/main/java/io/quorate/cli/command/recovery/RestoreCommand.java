@@ -1,0 +1,212 @@
+package io.quorate.cli.command.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.raid.OnObjects;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.ShardRestore;
+import io.quorate.statemachine.node.ShardRestore.Restored;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveRestore;
+import io.quorate.topology.NodeId;
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchiveManifest;
+import io.quorate.wal.archive.SnapshotFile;
+import io.quorate.wal.io.BlockFile;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.stripe.store.StripedStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Makes a shard of an archive, or of a striped snapshot. */
+@Command(
+        name = "restore",
+        description = {
+            "Makes a new shard of an archive, as the archived one was at its end, at an entry, or at a time; or of a"
+                    + " snapshot that 'quorate raid snapshot' has written.",
+            "",
+            "The shard takes the place of none: give it another name, or remove the old one first. It begins a life of its own, so that neither"
+                    + " the old shard nor its standbys can be taken for it.",
+            "",
+            "Refused where the shard exists; --resume goes on with one that an earlier attempt left incomplete."
+        },
+        mixinStandardHelpOptions = true,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  quorate restore orders --archive /mnt/archive/orders",
+            "  quorate restore orders-before --archive /mnt/archive/orders --to-time 2026-12-18T09:59:00Z",
+            "  quorate restore orders-monday --snapshot orders:state/monday"
+        })
+public final class RestoreCommand extends OnObjects implements Runnable {
+    @Mixin
+    private ArchiveOptions archive;
+
+    @Option(
+            names = "--archive",
+            paramLabel = "PLACE",
+            converter = Converters.Place.class,
+            description = "Where the archive is: a directory, or s3://bucket/prefix. Default: none, with --snapshot.")
+    private String place;
+
+    @Option(
+            names = "--snapshot",
+            paramLabel = "SHARD:NAME",
+            description = "The striped file that is the snapshot. Default: none, with --archive.")
+    private Converters.ShardFile snapshot;
+
+    @Option(
+            names = "--to-lsn",
+            paramLabel = "LSN",
+            converter = Converters.Position.class,
+            description = "The last entry to restore. Default: the last one that there is.")
+    private Lsn lsn;
+
+    @Option(
+            names = "--to-time",
+            paramLabel = "TIME",
+            converter = Converters.Moment.class,
+            description =
+                    "Restore nothing later than this, as 2026-12-18T09:59:00Z; by the clocks of the shard's leaders. Default: all.")
+    private Instant time;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "NODE",
+            split = ",",
+            description = "Names of the nodes that shall have a copy. Default: the least loaded ones.")
+    private List<NodeId> nodes = List.of();
+
+    @Option(
+            names = "--replicas",
+            paramLabel = "N",
+            defaultValue = "3",
+            converter = Converters.Count.class,
+            description = "How many nodes have a copy, without --nodes. Default: ${DEFAULT-VALUE} nodes")
+    private int replicas;
+
+    @Option(names = "--resume", description = "Go on with a shard that an earlier attempt began.")
+    private boolean resume;
+
+    @Override
+    public void run() {
+        cluster().tls(); // wrong options are named before anything is read
+        if ((place == null) == (snapshot == null)) {
+            throw new CommandFailure(ExitCode.USAGE, "say what to restore: either --archive or --snapshot");
+        }
+        if (snapshot != null && (lsn != null || time != null)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "a snapshot is of one entry: --to-lsn and --to-time go with --archive");
+        }
+        Restored done = snapshot == null
+                ? restore(archive.open(place), Optional.of(ArchiveOptions.forNodes(place)))
+                : objects(snapshot.shard(), this::restoreSnapshot);
+        output().print(
+                        Map.of(
+                                "shard",
+                                shard().value(),
+                                "restored",
+                                done.last().value(),
+                                "lsn",
+                                done.first().value()),
+                        "shard " + shard() + " is restored up to entry " + done.last() + ", and takes writes");
+    }
+
+    private Restored restoreSnapshot(StripedStore store) throws IOException {
+        try (BlockFile file = store.open(find(store, snapshot.name()))) {
+            Archive from = SnapshotFile.find(file)
+                    .orElseThrow(() -> new CommandFailure(
+                            ExitCode.REFUSED,
+                            "file " + snapshot.name()
+                                    + " is no snapshot, or one of a newer build; 'quorate raid snapshot' writes one"));
+            return restore(from, Optional.empty());
+        }
+    }
+
+    private Restored restore(Archive from, Optional<String> forNodes) {
+        ArchiveRestore.Until until = reachable(from.manifest());
+        boolean exists = cluster().admin(output()::progress, this::exists);
+        if (exists && !resume) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "shard " + shard()
+                            + " exists: choose another name, or remove it; --resume goes on with one that an earlier restore left"
+                            + " incomplete");
+        }
+        return cluster()
+                .admin(
+                        output()::progress,
+                        admin -> restore(new ShardRestore(admin, from, forNodes, until, progress(from, until))));
+    }
+
+    private ArchiveRestore.Until reachable(ArchiveManifest manifest) {
+        if (lsn != null && lsn.compareTo(manifest.end()) > 0) {
+            throw new CommandFailure(
+                    ExitCode.NOT_FOUND, "the archive can restore " + manifest.range() + ", not entry " + lsn);
+        }
+        try {
+            ArchiveRestore.Until entry =
+                    lsn == null ? ArchiveRestore.Until.END : new ArchiveRestore.Until(lsn, Long.MAX_VALUE);
+            ArchiveRestore.Until until = time == null ? entry : entry.orAt(time, manifest);
+            manifest.path(Lsn.ZERO, until.lsn(), until.millis());
+            if (time != null && manifest.times().upTo(time).estimated()) {
+                output().note("the archive's times around " + time
+                        + " are estimates, and may be off by as long as the shard was idle or"
+                        + " down: look at what is restored, or use --to-lsn");
+            }
+            return until;
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.NOT_FOUND, e.getMessage(), e);
+        }
+    }
+
+    private boolean exists(ClusterAdmin admin) {
+        for (JsonNode record : admin.shards().path("shards")) {
+            if (record.path("descriptor").path("shard").asText().equals(shard().value())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private ArchiveRestore.Progress progress(Archive from, ArchiveRestore.Until until) {
+        long end = Math.min(until.lsn().value(), from.manifest().end().value());
+        long[] told = {System.nanoTime()};
+        return (applied, bytes) -> {
+            if (System.nanoTime() - told[0] > Duration.ofSeconds(1).toNanos()) {
+                told[0] = System.nanoTime();
+                output().progress(bytes / 1_000_000 + " MB read, restored up to entry " + applied + " of " + end);
+            }
+        };
+    }
+
+    private Restored restore(ShardRestore restore) {
+        JsonNode reserved = restore.reserve(shard(), nodes, replicas);
+        try {
+            restore.load(reserved);
+        } catch (IOException e) {
+            throw brokeOff(e, "is not complete, and takes no writes: repeat this with --resume, or remove it");
+        }
+        try {
+            return restore.open(reserved);
+        } catch (IOException | AdminException e) {
+            if (e instanceof AdminException refusal && refusal.error().equals(ShardRestore.COMPLETE)) {
+                throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
+            }
+            throw brokeOff(e, "is there, and may or may not take writes: repeat this with --resume, or look at it");
+        }
+    }
+
+    private CommandFailure brokeOff(Exception cause, String then) {
+        return new CommandFailure(ExitCode.FAILED, cause.getMessage() + "; shard " + shard() + " " + then, cause);
+    }
+}

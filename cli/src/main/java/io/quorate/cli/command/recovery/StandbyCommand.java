@@ -1,0 +1,341 @@
+package io.quorate.cli.command.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.BatchOptions;
+import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.Confirmation;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.Compression;
+import io.quorate.wal.slot.SlotCommand;
+import io.quorate.wal.slot.SlotCommand.Operation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Standbys: copies of a shard in another cluster. */
+@Command(
+        name = "standby",
+        description = {
+            "Keeps a copy of a shard in another cluster, which can take its place.",
+            "",
+            "The leader of the primary sends its log to the leader of the standby, which replicates it in its own group. Writes wait for that"
+                    + " only if you say so: what the standby lacks when the primary is lost, is lost. A standby answers reads that may be a little old.",
+            "",
+            "Create the standby in its cluster, attach it in the primary's. --server names the cluster that a command is for."
+        },
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "%nCommands:%n",
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  quorate standby create orders --server b1:7001",
+            "  quorate standby attach orders b1:7001,b2:7001,b3:7001 --server a1:7001",
+            "  quorate standby list orders --server a1:7001",
+            "  quorate standby promote orders --server b1:7001"
+        },
+        subcommands = {
+            StandbyCommand.Create.class,
+            StandbyCommand.Attach.class,
+            StandbyCommand.ListStandbys.class,
+            StandbyCommand.Detach.class,
+            StandbyCommand.Promote.class,
+            StandbyCommand.Demote.class,
+            StandbyRejoinCommand.class
+        })
+public final class StandbyCommand extends CommandGroup {
+    /** Creates. */
+    @Command(
+            name = "create",
+            description = {
+                "Creates a shard that takes nothing but what its primary sends; in the standby's cluster.",
+                "",
+                "A no-op if it exists as a standby already."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate standby create orders --application kv --server b1:7001")
+    static final class Create extends OnOneShard implements Runnable {
+        @Option(
+                names = "--application",
+                paramLabel = "NAME",
+                defaultValue = "kv",
+                converter = Converters.Text.class,
+                description = "That of the primary. Default: ${DEFAULT-VALUE}")
+        private String application;
+
+        @Option(
+                names = "--nodes",
+                paramLabel = "NODE",
+                split = ",",
+                description = "Names of the nodes that shall have a copy. Default: the least loaded ones.")
+        private List<NodeId> nodes = List.of();
+
+        @Option(
+                names = "--replicas",
+                paramLabel = "N",
+                defaultValue = "3",
+                converter = Converters.Count.class,
+                description = "How many nodes have a copy, without --nodes. Default: ${DEFAULT-VALUE} nodes")
+        private int replicas;
+
+        @Override
+        public void run() {
+            JsonNode created = cluster()
+                    .admin(output()::progress, admin -> admin.createStandby(shard(), application, nodes, replicas));
+            output().print(created, "standby " + shard() + " waits for its primary: attach it there");
+        }
+    }
+
+    /** Attaches. */
+    @Command(
+            name = "attach",
+            description = {
+                "Begins to send a shard's log to a standby; in the primary's cluster.",
+                "",
+                "Where the log does not reach back far enough, the whole state goes first. From then on the log is kept for the standby, also"
+                        + " while that is away: bound it with --max-bytes. This is a replication slot with a target (see 'quorate slots').",
+                "",
+                "If the standby's nodes have promoteStandbysAfter, it takes the place of this shard by itself once nothing comes for so long."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate standby attach orders b1:7001,b2:7001,b3:7001 --compress zstd")
+    static final class Attach extends OnOneShard implements Runnable {
+        @Parameters(
+                index = "1",
+                paramLabel = "ADDRESS",
+                converter = Converters.Addresses.class,
+                description =
+                        "host:port of nodes that serve the standby, separated by commas; http://host:port of where they serve their"
+                                + " pages, for which both clusters need a shippingKey.")
+        private ShipTarget nodes;
+
+        @Option(names = "--as", paramLabel = "SHARD", description = "Name of the standby. Default: that of the shard.")
+        private ShardId as;
+
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                defaultValue = "standby",
+                converter = Converters.SlotName.class,
+                description = "Name of the replication slot, one for each standby. Default: ${DEFAULT-VALUE}")
+        private String slot;
+
+        @Option(
+                names = "--compress",
+                paramLabel = "HOW",
+                defaultValue = "none",
+                description = "none, lz4 (quick) or zstd (smaller). Default: ${DEFAULT-VALUE}")
+        private Compression compression;
+
+        @Option(
+                names = "--max-bytes",
+                paramLabel = "BYTES",
+                defaultValue = "0",
+                converter = Converters.Room.class,
+                description = "Log that may be kept for it on a member; 0 for any amount. Default: ${DEFAULT-VALUE}")
+        private long maxBytes;
+
+        @Option(
+                names = "--wait",
+                description =
+                        "Acknowledge a write only once the standby has it, too, so that nothing is lost with the primary. Where it is"
+                                + " away, each write waits until its deadline, and names it. Default: writes do not wait.")
+        private boolean awaited;
+
+        @Mixin
+        private BatchOptions batches;
+
+        @Override
+        public void run() {
+            ShipTarget target =
+                    new ShipTarget(nodes.addresses(), Optional.ofNullable(as), compression, batches.batching());
+            SlotCommand command =
+                    new SlotCommand(Operation.CREATE, slot, Lsn.ZERO, maxBytes, target.toString(), awaited);
+            JsonNode answer = cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), command));
+            output().print(
+                            Map.of("shard", shard().value(), "slot", slot, "lsn", answer.path("lsn")),
+                            "shard " + shard() + " is sent to " + target + "; see 'quorate standby list " + shard()
+                                    + "'");
+        }
+    }
+
+    /** Lists. */
+    @Command(
+            name = "list",
+            description = "Shows how the standbys of a shard come along, as its leader sees it.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate standby list orders")
+    static final class ListStandbys extends OnOneShard implements Runnable {
+        @Override
+        public void run() {
+            JsonNode slots = cluster().admin(output()::progress, admin -> admin.slots(shard()));
+            ObjectNode answer = JsonNodeFactory.instance.objectNode();
+            StringBuilder text = new StringBuilder();
+            for (JsonNode slot : slots.path("slots")) {
+                if (slot.has("target")) {
+                    answer.withArray("/standbys").add(slot);
+                    text.append(describe(slot)).append(System.lineSeparator());
+                }
+            }
+            answer.withArray("/standbys");
+            output().print(
+                            answer,
+                            text.isEmpty()
+                                    ? "shard " + shard() + " has no standbys"
+                                    : text.toString().stripTrailing());
+        }
+
+        private static String describe(JsonNode slot) {
+            JsonNode standby = slot.path("standby");
+            String how = standby.isMissingNode()
+                    ? "nothing is sent (" + slot.path("condition").asText() + ")"
+                    : "has entry " + standby.path("applied").asLong() + ", "
+                            + Amount.entries(standby.path("lagEntries").asLong()) + " behind";
+            String lag = standby.path("lagMillis").isNumber()
+                    ? ", had all " + standby.path("lagMillis").asLong() + " ms ago"
+                    : "";
+            String problem = standby.path("problem").isTextual()
+                    ? "  PROBLEM: " + standby.path("problem").asText()
+                    : "";
+            return String.format(
+                    "%-20s %s%s%s, keeps back %d bytes of log; at %s%s",
+                    slot.path("name").asText(),
+                    how,
+                    lag,
+                    slot.path("awaited").asBoolean() ? ", writes wait for it" : "",
+                    slot.path("heldBytes").asLong(),
+                    slot.path("target").asText(),
+                    problem);
+        }
+    }
+
+    /** Detaches. */
+    @Command(
+            name = "detach",
+            description = {
+                "Sends nothing more to a standby, and keeps no log for it; in the primary's cluster.",
+                "",
+                "The standby is told, so that it does not take the silence for the primary's end. One that cannot be reached is not: if its nodes"
+                        + " have promoteStandbysAfter, it takes the primary's place."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate standby detach orders --yes")
+    static final class Detach extends OnOneShard implements Runnable {
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                defaultValue = "standby",
+                converter = Converters.SlotName.class,
+                description = "Name of its replication slot. Default: ${DEFAULT-VALUE}")
+        private String slot;
+
+        @Option(names = "--yes", description = "Do not ask whether it may fall behind.")
+        private boolean confirmed;
+
+        @Override
+        public void run() {
+            Confirmation.of(output()).require(confirmed, "standby " + slot + " of shard " + shard() + " falls behind");
+            SlotCommand command = SlotCommand.of(Operation.DROP, slot);
+            JsonNode answer = cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), command));
+            output().print(
+                            Map.of("shard", shard().value(), "slot", slot, "lsn", answer.path("lsn")),
+                            "nothing more is sent to standby " + slot + " of shard " + shard());
+        }
+    }
+
+    /** Promotes. */
+    @Command(
+            name = "promote",
+            description = {
+                "Makes a standby take the place of its primary; in the standby's cluster.",
+                "",
+                "What the primary has acknowledged and not sent is no part of the shard from then on. To lose nothing, first let the primary"
+                        + " take no more writes ('quorate standby demote', there), and wait until the standby has all.",
+                "",
+                "A primary that lives becomes a standby by itself as soon as it hears of it. Until then, whoever is cut off together with it"
+                        + " can still write there, in vain: 'quorate standby rejoin' saves that."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate standby promote orders --server b1:7001 --yes")
+    static final class Promote extends OnOneShard implements Runnable {
+        @Option(names = "--yes", description = "Do not ask whether what the primary has not sent may be lost.")
+        private boolean confirmed;
+
+        @Override
+        public void run() {
+            Confirmation.of(output())
+                    .require(confirmed, "what the primary of " + shard() + " has acknowledged and not sent is lost");
+            JsonNode answer = cluster().admin(output()::progress, admin -> admin.promoteStandby(shard()));
+            long last = answer.path("lsn").asLong() - 1;
+            String text = "shard " + shard()
+                    + " takes writes from now on; of its primary it has everything up to entry " + last;
+            if (answer.has("primary")) {
+                long lost = Math.max(0, answer.path("primary").asLong() - last);
+                text += ". The primary was last heard of "
+                        + answer.path("heardMillis").asLong() + " ms ago, and had "
+                        + (lost == 0 ? "no more then" : Amount.entries(lost) + " more then, which are lost")
+                        + "; what it took since and did not send is lost";
+            } else {
+                text += ". How far the primary was is not known here: all that it had behind that entry is lost";
+            }
+            if (answer.path("diverged").asBoolean()) {
+                text +=
+                        ". The primary's log differs from this one before that entry, too: 'quorate standby rejoin' in its cluster"
+                                + " saves what only it has";
+            }
+            output().print(answer, text);
+        }
+    }
+
+    /** Demotes. */
+    @Command(
+            name = "demote",
+            description = {
+                "Lets a primary take no more writes, so that its standby can take its place without a loss; in the primary's cluster.",
+                "",
+                "The standby still gets what it lacks. Wait until 'quorate standby list' says that it is 0 entries behind, promote it, and"
+                        + " attach this shard to it, which goes on as its standby. To go back, promote this shard.",
+                "",
+                "Refused while the shard has striped files ('quorate raid'), since no standby gets them: save and delete them first."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate standby demote orders --server a1:7001 --yes")
+    static final class Demote extends OnOneShard implements Runnable {
+        @Option(names = "--yes", description = "Do not ask whether writes may be refused.")
+        private boolean confirmed;
+
+        @Override
+        public void run() {
+            Confirmation.of(output()).require(confirmed, "shard " + shard() + " takes no more writes");
+            JsonNode answer = cluster().admin(output()::progress, admin -> admin.demoteShard(shard()));
+            output().print(
+                            answer,
+                            "shard " + shard() + " takes no more writes; its last entry is "
+                                    + answer.path("lsn").asLong());
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.quorate.cli.command.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.Confirmation;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.JsonText;
+import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.ShardCondition;
+import io.quorate.statemachine.host.LogFork;
+import io.quorate.statemachine.node.ClusterObjects;
+import io.quorate.topology.NodeId;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogSlice;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Brings a former primary back. */
+@Command(
+        name = "rejoin",
+        description = {
+            "Makes a standby of a former primary that has entries which its successor lacks; in the former primary's cluster.",
+            "",
+            "Saves these entries to a file first, a JSON object a line, and says how many there are: they were acknowledged, perhaps, and are"
+                    + " lost to the shard. Then removes the shard and creates it again as a standby. Attach it to its new primary.",
+            "",
+            "The two logs are compared to find these entries: a primary that was restored from a backup has some from before the"
+                    + " promotion. If the logs cannot be compared, all entries that the standby did not confirm are saved.",
+            "",
+            "A former primary without such entries, and without striped files, needs none of this: attach it."
+        },
+        mixinStandardHelpOptions = true,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = "  quorate standby rejoin orders --save lost-orders.jsonl --server a1:7001 --yes")
+final class StandbyRejoinCommand extends OnOneShard implements Runnable {
+    @Option(
+            names = "--save",
+            paramLabel = "FILE",
+            required = true,
+            converter = Converters.OutputFile.class,
+            description = "Where to put the entries that only this shard has; must not exist yet.")
+    private Path file;
+
+    @Option(names = "--yes", description = "Do not ask whether the shard may be recreated.")
+    private boolean confirmed;
+
+    @Option(
+            names = "--drop-files",
+            description = "Give up the shard's striped files, which its successor does not have.")
+    private boolean dropFiles;
+
+    @Override
+    public void run() {
+        JsonNode leader = cluster().admin(output()::progress, admin -> admin.leader(shard()));
+        long last = leader.path("appliedLsn").asLong();
+        if (!leader.path("standby").asBoolean() || !leader.path("fork").isNumber()) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "no standby took the place of shard " + shard() + " as far as it knows; it is "
+                            + (leader.path("standby").asBoolean()
+                                    ? "a standby: attach it to its primary"
+                                    : "a primary"));
+        }
+        LogFork found = cluster().admin(output()::progress, admin -> admin.findFork(shard()));
+        long fork = found.common().value();
+        List<String> files = filesToDrop();
+        if (last <= fork && files.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "shard " + shard() + " has nothing that its successor lacks: attach it there, and it follows");
+        }
+        explain(found, Math.min(last, leader.path("fork").asLong()));
+        Confirmation.of(output()).require(confirmed, "shard " + shard() + " is made anew as a standby");
+        long saved = save(new Lsn(fork + 1), last);
+        requireUnchanged(last);
+        output().progress(Amount.entries(saved) + " saved to " + file);
+        List<NodeId> nodes = new ArrayList<>();
+        for (JsonNode peer : leader.path("peers")) {
+            String node = ShardCondition.nodeOf(peer.path("id").asText());
+            if (peer.path("role").asText().equals("WITNESS")) {
+                output().note("node " + node + " is its witness no more; add it again once the standby follows");
+            } else {
+                nodes.add(new NodeId(node));
+            }
+        }
+        String application = leader.path("application").asText();
+        cluster().admin(output()::progress, admin -> {
+            admin.removeShard(shard());
+            return admin.createStandby(shard(), application, nodes, nodes.size());
+        });
+        output().print(
+                        Map.of(
+                                "shard",
+                                shard().value(),
+                                "fork",
+                                fork,
+                                "exact",
+                                found.doubt().isEmpty(),
+                                "saved",
+                                saved,
+                                "file",
+                                file.toString()),
+                        "shard " + shard() + " is a standby that waits for its primary; " + Amount.entries(saved)
+                                + " behind entry " + fork + " are in " + file);
+    }
+
+    /** @param expected where the fork is unless the shard was restored from a backup */
+    private void explain(LogFork found, long expected) {
+        if (found.doubt().isPresent()) {
+            output().note("the logs cannot be compared after entry " + found.common() + " ("
+                    + found.doubt().get()
+                    + "): all later entries are saved, and the successor may have those up to entry "
+                    + expected + ", too");
+        } else if (found.common().value() < expected) {
+            output().note("the logs differ after entry " + found.common()
+                    + ", which is before the promotion, as when this shard was restored from a backup");
+        }
+    }
+
+    /** The shard may have been promoted while the operator was asked, or while its entries were saved. */
+    private void requireUnchanged(long last) {
+        JsonNode now = cluster().admin(output()::progress, admin -> admin.leader(shard()));
+        if (!now.path("standby").asBoolean() || now.path("appliedLsn").asLong() > last) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "shard " + shard() + " took entries while " + file + " was written; nothing was changed");
+        }
+    }
+
+    /** Refuses with all names: no other command lists those of a standby. */
+    private List<String> filesToDrop() {
+        List<String> files = cluster().admin(output()::progress, admin -> {
+            try (ClusterObjects objects = admin.objects(shard())) {
+                return objects.files();
+            }
+        });
+        if (!files.isEmpty() && !dropFiles) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "shard " + shard() + " has striped files that its successor lacks: " + String.join(", ", files)
+                            + ". Save them ('quorate raid get'), and repeat this with --drop-files");
+        }
+        return files;
+    }
+
+    /** Durably, before anything is removed. */
+    private long save(Lsn from, long last) {
+        long saved = 0;
+        // Fails before the file is created if the log no longer reaches back to the fork.
+        cluster().admin(trouble -> {}, admin -> admin.tail(shard(), from, Duration.ZERO));
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            Lsn next = from;
+            while (next.value() <= last) {
+                Lsn first = next;
+                LogSlice slice = cluster().admin(trouble -> {}, admin -> admin.tail(shard(), first, Duration.ZERO));
+                for (LogEntry entry : slice.entries()) {
+                    Map<String, Object> json = new LinkedHashMap<>();
+                    json.put("lsn", entry.lsn().value());
+                    json.put("timestampMillis", entry.timestampMillis());
+                    JsonText.put(json, "entry", entry.payload());
+                    ByteBuffer line = ByteBuffer.wrap((Output.toJson(json) + "\n").getBytes(StandardCharsets.UTF_8));
+                    while (line.hasRemaining()) {
+                        out.write(line);
+                    }
+                    saved++;
+                }
+                if (slice.next().equals(next)) {
+                    throw new CommandFailure(
+                            ExitCode.UNAVAILABLE,
+                            "entry " + next + " cannot be read now; nothing was changed: remove " + file
+                                    + ", and try again");
+                }
+                next = slice.next();
+            }
+            out.force(true);
+            DurableFiles.syncDirectory(file.toAbsolutePath().getParent());
+        } catch (FileAlreadyExistsException e) {
+            throw new CommandFailure(ExitCode.USAGE, file + " exists already; nothing was changed");
+        } catch (IOException e) {
+            throw new CommandFailure(
+                    ExitCode.FAILED, "cannot write " + file + ": " + e.getMessage() + "; nothing was changed");
+        }
+        return saved;
+    }
+}

@@ -1,0 +1,214 @@
+package io.quorate.cli.command.support;
+
+import io.quorate.cli.tls.TlsException;
+import io.quorate.cli.tls.TlsMaterial;
+import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** How a command reaches its cluster. A mixin. */
+public final class ClusterOptions {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    /** Where no node answers at all, an address is wrong more often than all nodes are about to start. */
+    private static final Duration REACH = Duration.ofSeconds(3);
+
+    /** How long a command that has failed waits for each node to say why. */
+    private static final Duration DIAGNOSIS = Duration.ofSeconds(1);
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = {"-s", "--server"},
+            paramLabel = "HOST:PORT",
+            split = ",",
+            defaultValue = "${QUORATE_SERVER:-127.0.0.1:7001}",
+            converter = Converters.Address.class,
+            description =
+                    "Nodes to ask first; they name the others. Default: QUORATE_SERVER if set, else 127.0.0.1:7001")
+    private List<String> servers;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            converter = Converters.Time.class,
+            description = "How long to try: 500ms, 2m, or seconds. Default: 30s, but 3s where no node answers")
+    private Duration timeout;
+
+    @Option(
+            names = "--tls-ca",
+            paramLabel = "FILE",
+            defaultValue = "${QUORATE_TLS_CA:-" + Option.NULL_VALUE + "}",
+            description = "Speak TLS; who signs for the nodes. Default: QUORATE_TLS_CA")
+    private Path trusted;
+
+    @Option(
+            names = "--tls-cert",
+            paramLabel = "FILE",
+            defaultValue = "${QUORATE_TLS_CERT:-" + Option.NULL_VALUE + "}",
+            description = "Certificate to show. Default: QUORATE_TLS_CERT")
+    private Path certificate;
+
+    @Option(
+            names = "--tls-key",
+            paramLabel = "FILE",
+            defaultValue = "${QUORATE_TLS_KEY:-" + Option.NULL_VALUE + "}",
+            description = "Its key. Default: QUORATE_TLS_KEY")
+    private Path key;
+
+    /** The cluster that each list of addresses led to, so that all connections of one command go to the same. */
+    private final Map<List<String>, Supplier<Optional<ClusterId>>> bindings = new ConcurrentHashMap<>();
+
+    /** The shard for which a client was made last. */
+    private volatile Optional<ShardId> used = Optional.empty();
+
+    /** Nodes to ask first. */
+    public List<String> servers() {
+        return servers;
+    }
+
+    public Optional<TlsFiles> tls() {
+        if ((certificate == null) != (key == null)) {
+            throw new ParameterException(spec.commandLine(), "--tls-cert and --tls-key go together");
+        }
+        if (trusted == null && key != null) {
+            throw new ParameterException(
+                    spec.commandLine(), "--tls-cert without --tls-ca: whose certificates shall be trusted?");
+        }
+        if (trusted == null) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(load());
+        } catch (TlsException e) {
+            String option =
+                    switch (e.part()) {
+                        case CERTIFICATE -> "--tls-cert";
+                        case KEY -> "--tls-key";
+                        case CA -> "--tls-ca";
+                    };
+            throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage(), e);
+        }
+    }
+
+    private TlsFiles load() {
+        TlsMaterial.loadTrusted(trusted);
+        if (key == null) {
+            return new TlsFiles(trusted, trusted, trusted, false);
+        }
+        TlsFiles files = new TlsFiles(certificate, key, trusted, true);
+        TlsMaterial.load(files);
+        return files;
+    }
+
+    /** Runs an operator's call. */
+    public <T> T admin(Consumer<String> progress, Function<ClusterAdmin, T> call) {
+        return admin(progress, timeout(), call);
+    }
+
+    /** The same with another patience. */
+    public <T> T admin(Consumer<String> progress, Duration patience, Function<ClusterAdmin, T> call) {
+        boolean brief = timeout == null && REACH.compareTo(patience) < 0;
+        try (ClusterAdmin admin = new ClusterAdmin(servers, tls(), patience, brief ? REACH : patience, progress)) {
+            boundCluster(servers).ifPresent(admin::bindTo);
+            bindings.put(List.copyOf(servers), admin::cluster);
+            try {
+                return call.apply(admin);
+            } catch (AdminException e) {
+                throw Failures.ofAdmin(e, admin.mayHaveChanged());
+            }
+        }
+    }
+
+    private Optional<ClusterId> boundCluster(Collection<String> nodes) {
+        return bindings.getOrDefault(List.copyOf(nodes), Optional::empty).get();
+    }
+
+    /** The shard, which must exist. */
+    public ShardDescriptor find(Consumer<String> progress, ShardId shard) {
+        return admin(progress, admin -> admin.find(shard));
+    }
+
+    /** Adds what the nodes report to the failure of a read or write, since a client learns only that there is no leader. */
+    CommandFailure explained(CommandFailure failure) {
+        boolean unanswered = failure.code() == ExitCode.UNAVAILABLE || failure.code() == ExitCode.INDETERMINATE;
+        if (!unanswered || used.isEmpty() || failure.getCause() instanceof AdminException) {
+            return failure;
+        }
+        List<String> problems;
+        try {
+            problems = admin(line -> {}, DIAGNOSIS, admin -> admin.problems(used.get()));
+        } catch (CommandFailure undiagnosed) {
+            return failure; // the first failure is the one to report
+        }
+        return problems.isEmpty()
+                ? failure
+                : new CommandFailure(
+                        failure.code(),
+                        failure.getMessage() + "; the nodes report: " + Failures.plain(String.join("; ", problems)),
+                        failure);
+    }
+
+    /** How long a command may take. */
+    public Duration timeout() {
+        return timeout == null ? PATIENCE : timeout;
+    }
+
+    /** A client that finds the shard, wherever it is; the caller closes it. */
+    public QuorateClient client(ShardDescriptor shard) {
+        return client(shard, timeout());
+    }
+
+    /** The same with another patience. */
+    public QuorateClient client(ShardDescriptor shard, Duration patience) {
+        used = Optional.of(shard.shard());
+        Set<String> seeds = new LinkedHashSet<>(servers);
+        shard.peers().stream().map(Peer::address).forEach(seeds::add);
+        return client(seeds, Optional.of(shard.cluster()), patience);
+    }
+
+    /** One for another cluster, which trusts the same certificates. */
+    public QuorateClient clientOf(Collection<String> nodes) {
+        QuorateClient client = client(nodes, boundCluster(nodes), timeout());
+        bindings.put(List.copyOf(nodes), client::cluster);
+        return client;
+    }
+
+    private QuorateClient client(Collection<String> seeds, Optional<ClusterId> cluster, Duration patience) {
+        ClientConfig config = ClientConfig.of(seeds.toArray(String[]::new)).withTimeout(patience);
+        config = cluster.map(config::withCluster).orElse(config);
+        Optional<TlsFiles> tls = tls();
+        if (tls.isPresent()) {
+            TlsFiles files = tls.get();
+            config = config.withTls(new GrpcTlsConfig(
+                    files.mutual() ? files.privateKey().toFile() : null,
+                    files.mutual() ? files.certificate().toFile() : null,
+                    files.trusted().toFile(),
+                    files.mutual()));
+        }
+        return QuorateClient.create(config);
+    }
+}

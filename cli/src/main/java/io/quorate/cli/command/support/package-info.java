@@ -1,0 +1,2 @@
+/** What the commands share: common options, output as text or JSON, exit codes and error messages. API: internal. */
+package io.quorate.cli.command.support;

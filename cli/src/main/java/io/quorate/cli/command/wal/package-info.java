@@ -1,0 +1,2 @@
+/** The {@code wal} commands, which inspect and repair the log of a stopped node. API: internal. */
+package io.quorate.cli.command.wal;
