@@ -3,6 +3,7 @@ package io.quorate.cli.demo;
 import io.quorate.cli.node.DurationText;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -32,11 +33,7 @@ final class LimitedRun {
      */
     static <T> T of(ProcessCluster processes, Duration limit, Callable<T> steps, Supplier<String> where)
             throws IOException, InterruptedException {
-        ExecutorService worker = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "demo");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService worker = Executors.newSingleThreadExecutor(DaemonThreads.named("demo"));
         Future<T> result = worker.submit(steps);
         try (processes) {
             try {

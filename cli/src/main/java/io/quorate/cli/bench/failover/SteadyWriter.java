@@ -3,6 +3,7 @@ package io.quorate.cli.bench.failover;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -34,11 +35,8 @@ final class SteadyWriter implements AutoCloseable {
     /** Used by the timer's thread. */
     private long written;
 
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "steady-writer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("steady-writer"));
 
     SteadyWriter(List<String> addresses, ShardId shardId, Duration period) {
         this.client = QuorateClient.create(

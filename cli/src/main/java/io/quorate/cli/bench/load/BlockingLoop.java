@@ -1,7 +1,9 @@
 package io.quorate.cli.bench.load;
 
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -28,12 +30,11 @@ public final class BlockingLoop implements LoadGenerator {
 
     @Override
     public void start() {
+        ThreadFactory threads = DaemonThreads.named("bench-client");
         for (int i = 0; i < workload.maxInFlight(); i++) {
             int client = i % workload.clients();
             int first = i / workload.clients();
-            Thread thread = new Thread(() -> run(client, first), "bench-client-" + client + "-" + first);
-            thread.setDaemon(true);
-            thread.start();
+            threads.newThread(() -> run(client, first)).start();
         }
     }
 

@@ -1,8 +1,7 @@
 package io.quorate.cli.bench.load;
 
+import io.quorate.statemachine.concurrent.Completions;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 
 /**
  * Failures of one kind.
@@ -27,11 +26,7 @@ public record ErrorCount(String kind, long count, String example) {
 
     /** One failure. */
     public static ErrorCount of(Throwable failure) {
-        Throwable cause = failure;
-        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
-                && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Completions.cause(failure);
         String name = cause.getClass().getSimpleName();
         return new ErrorCount(
                 name.isEmpty() ? cause.getClass().getName() : name, 1, String.valueOf(cause.getMessage()));

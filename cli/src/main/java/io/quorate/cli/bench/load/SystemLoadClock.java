@@ -1,5 +1,6 @@
 package io.quorate.cli.bench.load;
 
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -13,11 +14,8 @@ import org.slf4j.LoggerFactory;
 public final class SystemLoadClock implements LoadClock, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SystemLoadClock.class);
 
-    private final ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "bench-timer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor timers =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("bench-timer"));
 
     public SystemLoadClock() {
         timers.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
