@@ -160,6 +160,14 @@ class ArchitectureTest {
             .resideInAnyPackage("org.apache.ratis..", "org.rocksdb..", "io.grpc..");
 
     @ArchTest
+    static final ArchRule administrationAndShippingUseNothingOfRatisButItsShadedGrpc = noClasses()
+            .that()
+            .resideInAnyPackage("io.quorate.statemachine.cluster..", "io.quorate.statemachine.ship..")
+            .should()
+            .dependOnClassesThat(
+                    resideInAPackage("org.apache.ratis..").and(not(resideInAPackage("org.apache.ratis.thirdparty.."))));
+
+    @ArchTest
     static final ArchRule whatIsPublishedForTestsOfUsersNeedsNoTestFramework = noClasses()
             .that()
             .resideInAnyPackage("io.quorate.tests..")

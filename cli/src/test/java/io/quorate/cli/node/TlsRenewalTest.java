@@ -178,7 +178,7 @@ class TlsRenewalTest {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.list = new CopyOnWriteArrayList<>();
         log.start();
-        Logger logger = (Logger) LoggerFactory.getLogger("io.quorate.statemachine.node.CertificateWatch");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.quorate.statemachine.node.watch.CertificateWatch");
         logger.addAppender(log);
         try (NodeDaemon node = start("n1")) {
             install(TestCertificates.issue(authority, "brief", List.of("-startdate", "-1d+20S", "-validity", "1")));

@@ -2,8 +2,23 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.admin.ClusterFounding;
+import io.quorate.statemachine.cluster.admin.EachReplica;
+import io.quorate.statemachine.cluster.admin.EntrySkipping;
+import io.quorate.statemachine.cluster.admin.NodeRemoval;
+import io.quorate.statemachine.cluster.admin.ShardCreation;
+import io.quorate.statemachine.cluster.admin.VersionRaise;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.node.ops.ArchiveChecks;
+import io.quorate.statemachine.node.ops.ForkOperations;
+import io.quorate.statemachine.node.ops.OutcomeOperations;
+import io.quorate.statemachine.node.ops.SlotOperations;
+import io.quorate.statemachine.node.ops.TailOperations;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -109,7 +124,8 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** The same, with what the cluster's metadata lists. */
     public ClusterLook look() {
-        return calls.everybody();
+        ClusterCalls.Census all = calls.everybody();
+        return new ClusterLook(all.nodes(), all.registered(), all.shards());
     }
 
     /**
@@ -209,13 +225,12 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     private JsonNode createShard(ShardId shard, String application, boolean standby, List<NodeId> nodes, int replicas) {
-        return new ShardCreation(calls, this, progress).create(shard, application, standby, nodes, replicas);
+        return new ShardCreation(calls, progress).create(shard, application, standby, nodes, replicas);
     }
 
     /** What the members of a shard can apply, what its log is at and the newest that all of them have; asked by its leader. */
     public JsonNode surveyVersions(ShardId shard) {
-        ObjectNode arguments = ClusterCalls.none().put("shard", shard.value());
-        return calls.onLeader(shard, "versions.survey", arguments, calls.deadline());
+        return new VersionRaise(calls).survey(shard);
     }
 
     /**
@@ -240,7 +255,7 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** A shard's replication slots, by its leader. */
     public JsonNode slots(ShardId shard) {
-        return calls.onLeader(shard, "slots.list", ClusterCalls.none().put("shard", shard.value()), calls.deadline());
+        return SlotOperations.ask(calls, shard);
     }
 
     /**
@@ -301,7 +316,7 @@ public final class ClusterAdmin implements AutoCloseable {
      * @throws AdminException {@code REFUSED} if the shard knows of no such standby
      */
     public LogFork findFork(ShardId shard) {
-        return ForkOperations.ask(this, shard);
+        return ForkOperations.ask(calls, shard);
     }
 
     /**
@@ -339,7 +354,7 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** Which of the committed entries from {@code first} to {@code last}, both included, had no effect. */
     public EntryOutcomes outcomes(ShardId shard, Lsn first, Lsn last) {
-        return OutcomeOperations.ask(this, shard, Optional.empty(), first, last);
+        return OutcomeOperations.ask(calls, shard, Optional.empty(), first, last);
     }
 
     /**
@@ -349,7 +364,7 @@ public final class ClusterAdmin implements AutoCloseable {
      * @throws AdminException {@code REFUSED} if the slot is paused, invalidated or dropped
      */
     public EntryOutcomes outcomes(ShardId shard, String slot, Lsn first, Lsn last) {
-        return OutcomeOperations.ask(this, shard, Optional.of(slot), first, last);
+        return OutcomeOperations.ask(calls, shard, Optional.of(slot), first, last);
     }
 
     /** Removes a shard with its data and waits until it is gone. */

@@ -2,6 +2,11 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.rpc.ObjectJson;
+import io.quorate.statemachine.node.watch.ChunkHosts;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.stripe.ChunkHost;
@@ -51,7 +56,7 @@ public final class ClusterObjects implements AutoCloseable {
 
     /** Names of the files that users have put; also those that a standby has from its time as a primary. */
     public List<String> files() {
-        return UserFiles.of(ObjectOperations.read(
+        return UserFiles.of(ObjectJson.read(
                 calls.onLeader(shard, "objects.list", arguments().put("orStandby", true), calls.deadline())));
     }
 
@@ -81,12 +86,12 @@ public final class ClusterObjects implements AutoCloseable {
 
         @Override
         public Listing objects() throws IOException {
-            return ObjectOperations.read(call("objects.list", arguments()));
+            return ObjectJson.read(call("objects.list", arguments()));
         }
 
         @Override
         public Optional<StripedObject> find(String name) throws IOException {
-            return ObjectOperations.read(
+            return ObjectJson.read(
                             call("objects.list", arguments().put("name", name).put("orStandby", true)))
                     .find(name);
         }
@@ -119,7 +124,7 @@ public final class ClusterObjects implements AutoCloseable {
         }
 
         private Lsn commit(StripeCommand command) throws IOException {
-            ObjectNode change = arguments().put("command", ObjectOperations.text(command.encode()));
+            ObjectNode change = arguments().put("command", ObjectJson.text(command.encode()));
             return new Lsn(call("objects.change", change).path("lsn").asLong());
         }
 

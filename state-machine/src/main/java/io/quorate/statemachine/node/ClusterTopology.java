@@ -2,6 +2,10 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.route.RouteJson;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
@@ -55,7 +59,7 @@ public final class ClusterTopology {
     /** Of all nodes, shards and routes of the cluster's metadata. What only a shard's leader knows is taken as none where there is no leader. */
     public Look look() {
         JsonNode routes = routes();
-        ClusterLook all = calls.everybody();
+        ClusterLook all = admin.look();
         Map<NodeId, String> zones = new TreeMap<>();
         for (JsonNode node : readable(all.registered())) {
             zones.put(

@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;

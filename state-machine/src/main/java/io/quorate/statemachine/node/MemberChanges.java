@@ -2,6 +2,14 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.admin.EntrySkipping;
+import io.quorate.statemachine.cluster.admin.LeaderSpread;
+import io.quorate.statemachine.cluster.admin.RemainingVoters;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.Attempts;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
@@ -308,7 +316,7 @@ final class MemberChanges {
             calls.onLeader(MetadataShard.ID, "shards.members", arguments, deadline);
             JsonNode after = leader(shard);
             if (!MemberCondition.membersIn(after).equals(MemberCondition.membersIn(leader))) {
-                throw new AdminException(NodeOperations.CHANGING, "the members of shard " + shard + " keep changing");
+                throw new AdminException(AdminProtocol.CHANGING, "the members of shard " + shard + " keep changing");
             }
             return after;
         });
@@ -342,7 +350,7 @@ final class MemberChanges {
                             + " while it was being removed; it is a member and keeps its data");
         }
         ObjectNode close = DescriptorJson.write(descriptorOf(before))
-                .put(NodeOperations.ABSENT_AT, after.path("committedIndex").asLong());
+                .put(AdminProtocol.ABSENT_AT, after.path("committedIndex").asLong());
         forget(shard, close, member(before, node).orElse(known));
         return condition.expected().without(node);
     }

@@ -2,16 +2,15 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
-import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -22,10 +21,6 @@ import java.util.Set;
  * leader.
  */
 record MemberCondition(ShardMembers expected, Scope scope) {
-    /** The field of a replica's status by which a node says that it compares. */
-    static final String SUPPORTED = "comparesMembers";
-
-    private static final String FIELD = "expected";
 
     /** How much must stay as expected. */
     enum Scope {
@@ -59,7 +54,8 @@ record MemberCondition(ShardMembers expected, Scope scope) {
      */
     ShardMembers checkOthers(JsonNode leader, NodeId node) {
         ShardMembers seen = membersIn(leader);
-        if (scope == Scope.MEMBERS_AT_LEADER && !leader.path(SUPPORTED).asBoolean()) {
+        if (scope == Scope.MEMBERS_AT_LEADER
+                && !leader.path(ExpectedMembers.SUPPORTED).asBoolean()) {
             throw new AdminException(
                     "UNSUPPORTED",
                     "the leader of shard " + shard() + " at "
@@ -86,7 +82,7 @@ record MemberCondition(ShardMembers expected, Scope scope) {
 
     static AdminException changed(ShardMembers expected, ShardMembers seen) {
         if (!expected.generation().equals(seen.generation())) {
-            return recreated(seen.shard(), expected.generation(), seen.generation());
+            return ExpectedMembers.recreated(seen.shard(), expected.generation(), seen.generation());
         }
         return changed(seen.shard(), expected.roles(), seen.roles());
     }
@@ -101,12 +97,6 @@ record MemberCondition(ShardMembers expected, Scope scope) {
                         + "; check that this change is still wanted before you repeat it");
     }
 
-    private static AdminException recreated(ShardId shard, Generation expected, Generation seen) {
-        return new AdminException(
-                ShardMembers.CHANGED,
-                "shard " + shard + " was removed and created again: it has generation " + seen + ", not " + expected);
-    }
-
     /** Turns the leader's refusal into an error that is retried, so that the next attempt decides by the new members. */
     static AdminException retried(AdminException failure) {
         return failure.error().equals(ShardMembers.CHANGED)
@@ -116,29 +106,6 @@ record MemberCondition(ShardMembers expected, Scope scope) {
 
     /** Makes the arguments of {@code peer.put} or {@code peer.remove} conditional on these members. */
     static ObjectNode write(ObjectNode arguments, ShardMembers members) {
-        ObjectNode condition = arguments
-                .putObject(FIELD)
-                .put("generation", members.generation().value());
-        condition.putArray("peers");
-        members.peers().forEach(peer -> condition.withArray("/peers").add(DescriptorJson.write(peer)));
-        return arguments;
-    }
-
-    /**
-     * The members that a call expects; empty if it is unconditional, as those of older clients are.
-     *
-     * @throws AdminException {@code MEMBERS_CHANGED} if the call is for another generation of the shard
-     */
-    static Optional<Set<Peer>> read(JsonNode arguments, ShardDescriptor shard) {
-        if (!arguments.has(FIELD)) {
-            return Optional.empty();
-        }
-        JsonNode condition = arguments.path(FIELD);
-        Generation generation = DescriptorJson.parse(
-                () -> new Generation(condition.path("generation").asLong()));
-        if (!generation.equals(shard.generation())) {
-            throw recreated(shard.shard(), generation, shard.generation());
-        }
-        return Optional.of(new HashSet<>(ClusterCalls.members(condition)));
+        return ExpectedMembers.write(arguments, members.generation(), members.peers());
     }
 }

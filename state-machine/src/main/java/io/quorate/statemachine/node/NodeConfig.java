@@ -1,6 +1,7 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.ApplicationCatalog;

@@ -2,6 +2,13 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.admin.EntrySkipping;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.Attempts;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -118,7 +125,7 @@ final class PeerAdmission {
             try {
                 return tryToPut(shard, peer, approach, joining);
             } catch (AdminException e) {
-                if (e.error().equals(NodeOperations.CHANGING)) {
+                if (e.error().equals(AdminProtocol.CHANGING)) {
                     for (int i = 0; i < seconds[0]; i++) {
                         Attempts.rest(SECOND, "a change of members");
                         approach.leader().ifPresent(approach::look);
@@ -139,14 +146,14 @@ final class PeerAdmission {
         skips.tell(descriptor, peer, approach.until())
                 .forEach(lsn -> arguments.withArray("/told").add(lsn.value()));
         arguments.set("peer", DescriptorJson.write(peer));
-        arguments.put("timeoutMillis", NodeOperations.MOST_TIMEOUT.toMillis());
+        arguments.put("timeoutMillis", AdminProtocol.MOST_TIMEOUT.toMillis());
         JsonNode leader = calls.findLeader(shard, List.of());
         requireNoDemotion(leader, shard, peer);
         MemberCondition.write(arguments, joining.check(leader, peer));
         String address = leader.path("address").asText();
         try {
             return calls.watched(
-                    () -> calls.call(address, "peer.put", arguments, NodeOperations.MOST_TIMEOUT),
+                    () -> calls.call(address, "peer.put", arguments, AdminProtocol.MOST_TIMEOUT),
                     () -> approach.watch(address));
         } catch (AdminException e) {
             throw MemberCondition.retried(e);
@@ -157,7 +164,7 @@ final class PeerAdmission {
     static void checkSame(ShardId shard, Peer member, Peer peer) {
         if (!member.id().equals(peer.id())) {
             throw new AdminException(
-                    NodeOperations.EARLIER_LIFE,
+                    AdminProtocol.EARLIER_LIFE,
                     "node " + peer.id().node() + " is a member of shard " + shard + " as "
                             + member.id() + ", an earlier life of its disk, and is " + peer.id()
                             + " now; take the earlier one out first with 'quorate peers remove'");

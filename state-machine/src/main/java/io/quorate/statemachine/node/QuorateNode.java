@@ -1,11 +1,23 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.cluster.controller.ShardReconciler;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
+import io.quorate.statemachine.node.ops.LocalNode;
+import io.quorate.statemachine.node.ops.NodeOperations;
+import io.quorate.statemachine.node.ops.PreloadOperations;
+import io.quorate.statemachine.node.watch.CertificateWatch;
+import io.quorate.statemachine.node.watch.ChunkHosts;
+import io.quorate.statemachine.node.watch.StandbyTakeover;
+import io.quorate.statemachine.node.watch.StandingWatch;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisShardHost;

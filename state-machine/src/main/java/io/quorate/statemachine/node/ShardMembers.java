@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -25,7 +26,7 @@ import java.util.stream.Collectors;
  */
 public record ShardMembers(ShardId shard, Generation generation, Set<Peer> peers) {
     /** Name of the error with which a change is refused if the shard's members are not the expected ones. */
-    public static final String CHANGED = "MEMBERS_CHANGED";
+    public static final String CHANGED = AdminProtocol.MEMBERS_CHANGED;
 
     /** Copies the peers. */
     public ShardMembers {

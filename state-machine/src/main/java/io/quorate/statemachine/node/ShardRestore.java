@@ -2,6 +2,11 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.admin.ShardCreation;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveReading.Stage;
@@ -101,9 +106,7 @@ public final class ShardRestore {
                     + fingerprints + ": remove the shard, and restore anew");
         }
         ObjectNode chosen = DescriptorJson.write(record.descriptor())
-                .put(
-                        PreloadOperations.FIRST_STATE,
-                        fingerprints.values().iterator().next());
+                .put(ShardRecord.FIRST_STATE, fingerprints.values().iterator().next());
         calls.onLeader(MetadataShard.ID, "shards.choose", chosen, calls.deadline());
     }
 
@@ -159,7 +162,7 @@ public final class ShardRestore {
                 new ArchiveRestore(archive.another(), admin.tls(), heard)
                         .send(shard.shard(), List.of(member.address()), until);
             }
-            return DescriptorJson.text(ask(member, "preload.seal", arguments), PreloadOperations.FIRST_STATE);
+            return DescriptorJson.text(ask(member, "preload.seal", arguments), ShardRecord.FIRST_STATE);
         } catch (IOException | AdminException e) {
             throw new IOException("node " + member.id().node() + ": " + e.getMessage(), e);
         }

@@ -2,6 +2,8 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.rpc.ObjectJson;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
@@ -68,7 +70,7 @@ public final class ShardSnapshot extends InputStream {
         try {
             while (!page.hasRemaining() && lsn.isEmpty()) {
                 JsonNode next = calls.call(address, "snapshot.read", id, ClusterCalls.remaining(deadline));
-                page = ObjectOperations.bytes(next.path("bytes")).buffer();
+                page = ObjectJson.bytes(next.path("bytes")).buffer();
                 if (next.has("lsn")) {
                     lsn = Optional.of(new Lsn(next.path("lsn").asLong()));
                 }

@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.admin.EntrySkipping;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.SkipRecord;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
 import io.quorate.topology.ClusterId;
@@ -273,7 +280,7 @@ class MemberChangesTest {
         answers.put("nodes.list", list);
         outcomes.add(() -> {
             peers.add(third);
-            throw new AdminException(NodeOperations.CHANGING, "as told");
+            throw new AdminException(AdminProtocol.CHANGING, "as told");
         });
         new MemberChanges(calls, PATIENCE, line -> {}).remove(SHARD, third.id().node());
     }

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.node.AdminClient;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.node.AdminClient;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;

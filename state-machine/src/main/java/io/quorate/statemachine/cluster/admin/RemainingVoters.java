@@ -1,0 +1,129 @@
+package io.quorate.statemachine.cluster.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.raft.TransferBackoff;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.quorum.VoterSets;
+import io.quorate.wal.log.LogStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The voters that a shard keeps when a member leaves, by one look at them, and what speaks against each: its commits must not come to
+ * need one that cannot take part in them now.
+ */
+public record RemainingVoters(ShardId shard, List<Voter> voters) {
+    /** Name of the error where those that are well are no majority. */
+    static final String TOO_FEW = "QUORUM_WOULD_BE_LOST";
+
+    /** @param trouble why it does not count; empty if it is well */
+    record Voter(Peer peer, long appliedIndex, Optional<String> trouble) {}
+
+    public RemainingVoters {
+        voters = List.copyOf(voters);
+    }
+
+    /**
+     * Asks them. Blocking.
+     *
+     * @param leader the shard's status on its leader
+     */
+    public static RemainingVoters look(ClusterCalls calls, ShardId shard, JsonNode leader, List<Peer> staying) {
+        long committed = leader.path("committedIndex").asLong();
+        return new RemainingVoters(
+                shard,
+                staying.stream()
+                        .map(peer -> voter(peer, calls.statusOf(shard, peer.address()), committed))
+                        .toList());
+    }
+
+    private static Voter voter(Peer peer, Optional<JsonNode> replica, long committed) {
+        long applied =
+                replica.map(status -> status.path("appliedIndex").asLong(-1)).orElse(-1L);
+        Optional<String> trouble =
+                replica.isEmpty() ? Optional.of("does not answer") : trouble(replica.get(), committed - applied);
+        return new Voter(peer, applied, trouble);
+    }
+
+    /** Who has a problem does not count: whether it still logs is not known, and it may not come back by itself. */
+    private static Optional<String> trouble(JsonNode replica, long behind) {
+        JsonNode problem = replica.path("problem");
+        if (problem.isTextual() && !TransferBackoff.isTransferProblem(problem.asText())) {
+            return Optional.of("has a problem (" + problem.asText() + ")");
+        }
+        if (behind > LogStatus.MAX_LAG_ENTRIES) {
+            return Optional.of("is " + behind + " entries behind");
+        }
+        return replica.path("leader").isTextual() ? Optional.empty() : Optional.of("knows no leader");
+    }
+
+    private List<Voter> well() {
+        return voters.stream().filter(voter -> voter.trouble().isEmpty()).toList();
+    }
+
+    private int needed() {
+        return VoterSets.majority(Math.max(1, voters.size()));
+    }
+
+    public boolean areQuorum() {
+        return well().size() >= needed();
+    }
+
+    /** @throws AdminException {@code QUORUM_WOULD_BE_LOST} if those that are well are no majority */
+    public void checkQuorum() {
+        if (!voters.isEmpty()
+                && voters.stream().noneMatch(voter -> voter.peer().role().holdsData())) {
+            throw new AdminException(
+                    TOO_FEW, "shard " + shard + " would have its witness only, which holds no data; add a voter first");
+        }
+        if (!areQuorum()) {
+            int all = voters.size();
+            int well = well().size();
+            throw new AdminException(
+                    TOO_FEW,
+                    "shard " + shard + " would have " + all + (all == 1 ? " voter" : " voters") + ", of which " + well
+                            + (well == 1 ? " is" : " are") + " well, and needs " + needed()
+                            + (well == all ? "" : ": " + troubles())
+                            + "; add or restart nodes first, and let those that are behind catch up");
+        }
+    }
+
+    /** A witness may have been brought up past one that is not well, on account of the others: none of those may leave then. */
+    public boolean needOthers() {
+        return voters.stream().anyMatch(voter -> !voter.peer().role().holdsData())
+                && voters.stream()
+                        .anyMatch(voter -> voter.peer().role().holdsData()
+                                && voter.trouble().isPresent());
+    }
+
+    /** Why one that is well must stay, by {@link #needOthers}. */
+    public AdminException needed(Peer leaving) {
+        return new AdminException(
+                TOO_FEW,
+                "node " + leaving.id().node() + " may have entries of shard " + shard
+                        + " that neither its witness nor these have: " + troubles()
+                        + "; remove those first, or let them catch up");
+    }
+
+    /** Of those that are well and hold data, the one that has applied most. */
+    public Peer heir() {
+        return well().stream()
+                .filter(voter -> voter.peer().role().holdsData())
+                .max(Comparator.comparingLong(Voter::appliedIndex))
+                .map(Voter::peer)
+                .orElseThrow(() -> new AdminException(
+                        "BEHIND", "no voter that stays can lead shard " + shard + " now: " + troubles()));
+    }
+
+    private String troubles() {
+        return voters.stream()
+                .filter(voter -> voter.trouble().isPresent())
+                .map(voter -> voter.peer().id().node() + " " + voter.trouble().get())
+                .collect(Collectors.joining(", "));
+    }
+}

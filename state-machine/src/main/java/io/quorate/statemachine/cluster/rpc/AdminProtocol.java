@@ -1,0 +1,39 @@
+package io.quorate.statemachine.cluster.rpc;
+
+import java.time.Duration;
+import java.util.Set;
+
+/** The names and limits that both the caller and the handler of an admin operation rely on. */
+public final class AdminProtocol {
+    /** A call holds a thread of this node while it waits: who has more patience calls again. */
+    public static final Duration MOST_TIMEOUT = Duration.ofMinutes(10);
+
+    /** Name of the error while another change of a shard's members is under way. */
+    public static final String CHANGING = "CHANGING";
+
+    /** Name of the error where another life of a node's disk is meant than the one that is at its address. */
+    public static final String EARLIER_LIFE = "EARLIER_LIFE";
+
+    /** Operations that a node answers for callers of any cluster: the answer names its own, and the caller compares. */
+    public static final Set<String> FOR_ANY_CLUSTER = Set.of("hello", "status");
+
+    /** The argument of {@code shard.close} that gives a committed index at which the node was not a member. */
+    public static final String ABSENT_AT = "absentAt";
+
+    /** Name of the error of a replica that applied an entry that all others skip: it knows that, and is parked. */
+    public static final String DIVERGED = "DIVERGED";
+
+    /** Name of the error with which a change is refused if the shard's members are not the expected ones. */
+    public static final String MEMBERS_CHANGED = "MEMBERS_CHANGED";
+
+    /** The operation that checks whether a node can write an archive. */
+    public static final String ARCHIVE_CHECK = "archive.check";
+
+    /** The operation that tells which entries had no effect. */
+    public static final String LOG_OUTCOMES = "log.outcomes";
+
+    /** The operation that finds where a former primary's log left that of its successor. */
+    public static final String SHARD_FORK = "shard.fork";
+
+    private AdminProtocol() {}
+}

@@ -1,0 +1,100 @@
+package io.quorate.statemachine.cluster.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.service.AdminException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Which failures of an operator's call pass, and how it is tried again until a deadline. Blocking. */
+public final class Attempts {
+    private static final long SHORTEST_PAUSE_MILLIS = 50;
+    private static final long LONGEST_PAUSE_MILLIS = 1000;
+    /** Errors that pass, and what was not confirmed. */
+    private static final Set<String> PASSING = Set.of(
+            AdminClient.UNREACHABLE,
+            AdminClient.NO_ANSWER,
+            "NO_LEADER",
+            "NOT_LEADER",
+            AdminProtocol.CHANGING,
+            "NOT_INITIALIZED",
+            "BEHIND",
+            "INDETERMINATE",
+            "REMOVING",
+            "METADATA_UNAVAILABLE",
+            "CONFLICT");
+
+    private Attempts() {}
+
+    /**
+     * Tries again what failed for a reason that passes, and what was not confirmed: the operations look at how things are before they
+     * change anything.
+     */
+    public static JsonNode eventually(long deadline, String what, Supplier<JsonNode> attempt) {
+        return eventually(() -> deadline, what, attempt);
+    }
+
+    /** The same with a deadline that may move while it is tried. */
+    public static JsonNode eventually(LongSupplier deadline, String what, Supplier<JsonNode> attempt) {
+        AdminException before = null;
+        long began = System.nanoTime();
+        while (true) {
+            try {
+                return attempt.get();
+            } catch (AdminException e) {
+                if (!PASSING.contains(e.error())
+                        || remaining(deadline.getAsLong()).isZero()) {
+                    throw before == null ? e : withReason(e, before);
+                }
+                before = before == null || hasReason(e) || !hasReason(before) ? e : before;
+                pause(began, what);
+            }
+        }
+    }
+
+    /** Looks again until things are as wanted, or the deadline has come: the last look. */
+    public static <T> T settled(long deadline, String what, Supplier<T> look, Predicate<T> wanted) {
+        long began = System.nanoTime();
+        T now = look.get();
+        while (!wanted.test(now) && !remaining(deadline).isZero()) {
+            pause(began, what);
+            now = look.get();
+        }
+        return now;
+    }
+
+    /** The last try may have had no time left and say so only: what was said before is why it took so long. */
+    private static AdminException withReason(AdminException last, AdminException before) {
+        return hasReason(last)
+                ? last
+                : new AdminException(last.error(), last.getMessage() + "; before that: " + before.getMessage(), last);
+    }
+
+    private static boolean hasReason(AdminException failure) {
+        return !failure.error().equals(AdminClient.NO_ANSWER)
+                && !failure.error().equals(AdminClient.UNREACHABLE);
+    }
+
+    /** An eighth of the time that it has taken: who waits for long is one of many, or for something that does not come sooner for it. */
+    private static void pause(long beganNanos, String what) {
+        long taken = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+        rest(Duration.ofMillis(Math.max(SHORTEST_PAUSE_MILLIS, Math.min(LONGEST_PAUSE_MILLIS, taken / 8))), what);
+    }
+
+    public static void rest(Duration time, String what) {
+        try {
+            TimeUnit.NANOSECONDS.sleep(time.toNanos());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AdminException("INTERRUPTED", "interrupted while waiting for " + what, e);
+        }
+    }
+
+    /** @param deadline by {@link System#nanoTime} */
+    static Duration remaining(long deadline) {
+        return Duration.ofNanos(Math.max(0, deadline - System.nanoTime()));
+    }
+}

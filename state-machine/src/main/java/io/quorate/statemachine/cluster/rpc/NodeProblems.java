@@ -1,0 +1,66 @@
+package io.quorate.statemachine.cluster.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.topology.ShardId;
+import java.nio.file.AccessDeniedException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** Puts the causes of a node's failures into words, and finds them again in nodes' statuses. Pure. */
+public final class NodeProblems {
+    /** The field of a node's status, and of a replica's, that says why it does not work. */
+    public static final String PROBLEM = "problem";
+    /** The field of a node's status that maps shards to the reasons why they could not be opened. */
+    public static final String UNOPENED = "unopened";
+
+    private static final int MAX_CAUSES = 8;
+
+    private NodeProblems() {}
+
+    /** The messages of a failure and of its causes, without repetitions: the operating system's reason is usually the last. */
+    public static String describe(Throwable failure) {
+        StringBuilder text = new StringBuilder();
+        Throwable cause = failure;
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+            String message = cause instanceof AccessDeniedException
+                    ? cause.getMessage() + ": permission denied"
+                    : cause.getMessage();
+            if (message != null && text.indexOf(message) < 0) {
+                text.append(text.isEmpty() ? "" : ": ").append(message);
+            }
+            cause = cause.getCause();
+        }
+        return text.isEmpty() ? failure.getClass().getSimpleName() : text.toString();
+    }
+
+    /** What these nodes say is wrong with themselves, and with their replicas of a shard and of the metadata. */
+    static List<String> of(Collection<JsonNode> statuses, ShardId shard) {
+        List<String> problems = new ArrayList<>();
+        for (JsonNode status : statuses) {
+            String node = status.path("node").asText();
+            text(status, "dismissed")
+                    .or(() -> text(status, PROBLEM))
+                    .ifPresent(why -> problems.add("node " + node + ": " + why));
+            problemOf(status, shard).ifPresent(why -> problems.add(shard + " on " + node + ": " + why));
+            if (!shard.equals(MetadataShard.ID)) {
+                problemOf(status, MetadataShard.ID)
+                        .filter(why -> !problemOf(status, shard).equals(Optional.of(why)))
+                        .ifPresent(why -> problems.add(MetadataShard.ID + " on " + node + ": " + why));
+            }
+        }
+        return problems;
+    }
+
+    private static Optional<String> problemOf(JsonNode status, ShardId shard) {
+        return ClusterCalls.replica(status, shard)
+                .flatMap(replica -> text(replica, PROBLEM))
+                .or(() -> text(status.path(UNOPENED), shard.value()));
+    }
+
+    private static Optional<String> text(JsonNode json, String field) {
+        return Optional.ofNullable(json.path(field).textValue());
+    }
+}

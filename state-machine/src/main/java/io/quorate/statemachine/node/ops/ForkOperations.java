@@ -1,0 +1,71 @@
+package io.quorate.statemachine.node.ops;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.LogFork;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.StandbyShippers;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadUnavailableException;
+import java.util.Optional;
+
+/** Both sides of the call that finds where a former primary's log left that of its successor. Blocking. */
+public final class ForkOperations {
+
+    private ForkOperations() {}
+
+    /** Answers {@code {shard}} with {@code common} and {@code doubt?}, on the former primary's leader. */
+    static JsonNode answer(HostedShard shard, StandbyShippers shippers) {
+        VersionOperations.checkLeads(shard);
+        Lsn promotion = shard.shipping()
+                .standing()
+                .fork()
+                .orElseThrow(() -> noSuccessor(shard.descriptor().shard()));
+        try {
+            LogFork fork = shippers.findFork(shard, promotion);
+            return DescriptorJson.object()
+                    .put("common", fork.common().value())
+                    .put("doubt", fork.doubt().orElse(null));
+        } catch (ReadUnavailableException e) {
+            throw new AdminException("NOT_LEADER", e.getMessage(), e);
+        }
+    }
+
+    public static LogFork ask(ClusterCalls calls, ShardId shard) {
+        try {
+            JsonNode answer = calls.onLeader(
+                    shard, AdminProtocol.SHARD_FORK, ClusterCalls.none().put("shard", shard.value()), calls.deadline());
+            return new LogFork(
+                    new Lsn(answer.path("common").asLong()),
+                    Optional.ofNullable(answer.path("doubt").textValue()));
+        } catch (AdminException e) {
+            if (!e.error().equals("UNKNOWN_OPERATION")) {
+                throw e;
+            }
+            return bySlots(calls, shard);
+        }
+    }
+
+    /** A leader of an earlier build cannot compare, so everything that its slots still hold is in doubt. */
+    private static LogFork bySlots(ClusterCalls calls, ShardId shard) {
+        JsonNode promotion = calls.leader(shard, calls.deadline()).path("fork");
+        if (!promotion.isNumber()) {
+            throw noSuccessor(shard);
+        }
+        long common = promotion.asLong();
+        for (JsonNode slot : SlotOperations.ask(calls, shard).path("slots")) {
+            if (slot.has("target")) {
+                common = Math.min(common, slot.path("confirmed").asLong());
+            }
+        }
+        return new LogFork(new Lsn(common), Optional.of("the shard's leader runs a build that does not compare logs"));
+    }
+
+    private static AdminException noSuccessor(ShardId shard) {
+        return new AdminException("REFUSED", "no standby took the place of shard " + shard + " as far as it knows");
+    }
+}

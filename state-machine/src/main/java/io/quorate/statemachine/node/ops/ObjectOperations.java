@@ -1,0 +1,100 @@
+package io.quorate.statemachine.node.ops;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.ObjectJson;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.stripe.ColdSegment;
+import io.quorate.wal.stripe.StripeCommand;
+import io.quorate.wal.stripe.StripeCommand.Begin;
+import io.quorate.wal.stripe.StripeCommand.Delete;
+import io.quorate.wal.stripe.StripedObject;
+import io.quorate.wal.stripe.StripedObjects.Listing;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+
+/** What a node tells and does about the striped objects of a shard, on its leader. Blocking. */
+final class ObjectOperations {
+    private static final int PIECE_BYTES = 3 << 20;
+
+    private ObjectOperations() {}
+
+    /**
+     * Everything that was committed before is in it: {@code {shard, group, name?, orStandby?}}; with a name that one alone, if it is published. A
+     * standby answers only with {@code orStandby}: it may have been promoted without this replica's knowledge, so no chunk may be removed by its word.
+     */
+    static JsonNode list(HostedShard shard, JsonNode arguments, Duration timeout) {
+        checkGroup(shard, arguments);
+        try {
+            if (!arguments.path("orStandby").asBoolean()
+                    || !shard.shipping().standing().standby()) {
+                shard.readBarrier(ReadConsistency.LINEARIZABLE, timeout).join();
+            }
+        } catch (CompletionException e) {
+            throw new AdminException("NOT_LEADER", e.getCause().getMessage(), e);
+        }
+        Listing objects = shard.objects();
+        if (arguments.has("name")) {
+            List<StripedObject> found =
+                    objects.find(arguments.path("name").asText()).stream().toList();
+            objects = new Listing(found, List.of(), objects.tiering());
+        }
+        Bytes all = objects.encode();
+        ObjectNode answer = DescriptorJson.object();
+        answer.putArray("objects");
+        for (int at = 0; at < all.length(); at += PIECE_BYTES) { // readers of JSON refuse very long texts
+            answer.withArray("/objects").add(ObjectJson.text(all.slice(at, Math.min(PIECE_BYTES, all.length() - at))));
+        }
+        return answer;
+    }
+
+    /** {@code {shard, group, command}}, the last one in base 64. */
+    static JsonNode change(HostedShard shard, JsonNode arguments, Duration timeout) {
+        VersionOperations.checkLeads(shard);
+        checkGroup(shard, arguments);
+        StripeCommand command;
+        try {
+            command = StripeCommand.decode(ObjectJson.bytes(arguments.path("command")));
+        } catch (CorruptFormatException | IllegalArgumentException e) {
+            throw new AdminException("INVALID", e.getMessage(), e);
+        }
+        if (isOfLog(command, shard.objects())) {
+            throw new AdminException(
+                    "REFUSED",
+                    "'" + command.name() + "' is the shard's own log, or would be taken for it: names that begin with '"
+                            + ColdSegment.PREFIX + "' are not for others");
+        }
+        long lsn = VersionOperations.committed(
+                shard.changeObject(command, timeout).join(), "object " + command.name() + " was changed");
+        return DescriptorJson.object().put("lsn", lsn);
+    }
+
+    /** What readers of the log need is neither made nor removed by hand; it may be rebuilt and converted, and that may be given up. */
+    private static boolean isOfLog(StripeCommand command, Listing objects) {
+        boolean removes = command instanceof Delete delete
+                && objects.find(delete.name())
+                        .filter(object -> object.version().equals(delete.version()))
+                        .isPresent();
+        boolean makesOrRemoves =
+                removes || command instanceof Begin begin && begin.replaces().equals(Lsn.ZERO);
+        return makesOrRemoves && command.name().startsWith(ColdSegment.PREFIX);
+    }
+
+    /** A later life of a shard has objects of its own: who still means the earlier one changes nothing. */
+    private static void checkGroup(HostedShard shard, JsonNode arguments) {
+        String group = shard.descriptor().groupId().toString();
+        if (!arguments.path("group").asText().equals(group)) {
+            throw new AdminException(
+                    "REFUSED",
+                    "shard " + shard.descriptor().shard()
+                            + " was restored or promoted meanwhile, and is another group now");
+        }
+    }
+}

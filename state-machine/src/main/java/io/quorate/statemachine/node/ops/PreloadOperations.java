@@ -1,0 +1,122 @@
+package io.quorate.statemachine.node.ops;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveReading;
+import io.quorate.statemachine.ship.ArchiveReading.Order;
+import io.quorate.statemachine.ship.ArchiveReading.Stage;
+import io.quorate.statemachine.ship.ArchiveRestore.Until;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/** The steps of a {@link io.quorate.statemachine.node.ShardRestore} on nodes. Each takes a descriptor, and may be repeated. Blocking. */
+public final class PreloadOperations {
+
+    private static final Duration LOOK = Duration.ofSeconds(1);
+
+    private final Function<String, ArchiveStore> archives;
+    /** By group, until their end was told. */
+    private final Map<UUID, ArchiveReading> readings = new ConcurrentHashMap<>();
+
+    /** @param archives opens the archive at a place, as this node would */
+    public PreloadOperations(Function<String, ArchiveStore> archives) {
+        this.archives = archives;
+    }
+
+    Function<String, ArchiveStore> archives() {
+        return archives;
+    }
+
+    /**
+     * On a member, with {@code {place?, attempt, manifest, lsn, millis}}: what is shipped to this shard is applied from now on, and the member tries to
+     * read the archive by itself, if that has a place, instead of an earlier attempt.
+     */
+    JsonNode begin(RatisShardHost host, JsonNode arguments) {
+        ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
+        Optional<String> place = Optional.ofNullable(arguments.path("place").textValue());
+        Order order = DescriptorJson.parse(() -> new Order(
+                DescriptorJson.text(arguments, "attempt"),
+                descriptor.shard(),
+                DescriptorJson.text(arguments, "manifest"),
+                new Until(
+                        new Lsn(arguments.path("lsn").asLong()),
+                        arguments.path("millis").asLong())));
+        try {
+            host.preload(descriptor);
+        } catch (IOException | IllegalArgumentException e) {
+            throw failed(descriptor, e);
+        }
+        readings.compute(descriptor.groupId(), (group, before) -> {
+            Optional.ofNullable(before).ifPresent(ArchiveReading::cancel);
+            return place.map(where -> new ArchiveReading(order, () -> archives.apply(where), request -> host.preloads()
+                            .take(group, request)))
+                    .orElse(null);
+        });
+        return DescriptorJson.object();
+    }
+
+    /** On a member, with {@code {attempt}}: how far its reading is, as {@code {stage, applied, bytes}}; waits up to a second for its end. */
+    JsonNode look(JsonNode arguments) {
+        UUID group = DescriptorJson.readDescriptor(arguments).groupId();
+        ArchiveReading reading = readings.get(group);
+        if (reading == null || !reading.order().attempt().equals(DescriptorJson.text(arguments, "attempt"))) {
+            return DescriptorJson.object().put("stage", Stage.GIVEN_UP.name());
+        }
+        Stage stage = reading.await(LOOK);
+        if (stage != Stage.READING) {
+            readings.remove(group, reading);
+        }
+        return DescriptorJson.object()
+                .put("stage", stage.name())
+                .put("applied", reading.applied())
+                .put("bytes", reading.bytes());
+    }
+
+    /** On a member: makes that durable, and answers with its fingerprint. */
+    static JsonNode seal(RatisShardHost host, JsonNode arguments) {
+        ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
+        try {
+            return DescriptorJson.object()
+                    .put(ShardRecord.FIRST_STATE, host.preloads().seal(descriptor));
+        } catch (IOException e) {
+            throw failed(descriptor, e);
+        }
+    }
+
+    private static AdminException failed(ShardDescriptor descriptor, Exception cause) {
+        return new AdminException(
+                "FAILED", "shard " + descriptor.shard() + " cannot be restored: " + cause.getMessage(), cause);
+    }
+
+    /** On the metadata's leader, with the fingerprint that all members answered: the shard is founded on that state, and never on another. */
+    public static JsonNode choose(MetadataShard metadata, JsonNode arguments) {
+        ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
+        String fingerprint = DescriptorJson.text(arguments, ShardRecord.FIRST_STATE);
+        Optional<ObjectNode> before =
+                metadata.get(ShardRecord.key(descriptor.shard().value()));
+        ShardRecord record = before.map(ShardRecord::read)
+                .filter(found -> found.descriptor().groupId().equals(descriptor.groupId()))
+                .filter(found -> found.awaitsState() || found.firstState().equals(Optional.of(fingerprint)))
+                .orElseThrow(() -> new AdminException(
+                        "REFUSED",
+                        "shard " + descriptor.shard() + " was removed meanwhile, or another restore has made it"));
+        if (record.awaitsState()) {
+            metadata.replace(
+                    record.key(), before, Optional.of(record.on(fingerprint).write()));
+        }
+        return DescriptorJson.object();
+    }
+}

@@ -1,0 +1,140 @@
+package io.quorate.statemachine.node.ops;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.ObjectJson;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.Batching;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.SnapshotFile;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.ship.ShippedState;
+import java.io.ByteArrayOutputStream;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A shard's leader gives out its state as a {@link SnapshotFile}, page by page, to a {@link io.quorate.statemachine.node.ShardSnapshot}. Each has a thread, which is one
+ * page ahead of its reader, and ends with that or with the leadership: the replica cannot be replaced meanwhile. Blocking; thread-safe.
+ */
+final class SnapshotOperations {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotOperations.class);
+    private static final int PAGE_BYTES = 1 << 20;
+    private static final int MOST_AT_ONCE = 4;
+    private static final long LOOK_MILLIS = 200;
+    /** A reader that has not asked for so long is taken for dead. */
+    private static final Duration IDLE = Duration.ofMinutes(2);
+
+    private final SecureRandom random = new SecureRandom();
+    /** Of those that are under way, by id. */
+    private final Map<Long, SynchronousQueue<JsonNode>> pages = new ConcurrentHashMap<>();
+
+    /** Everything that was committed before is in it. Answers {@code {id}}, for the other operations. */
+    JsonNode begin(HostedShard shard, Duration timeout) {
+        VersionOperations.checkLeads(shard);
+        ShardId name = shard.descriptor().shard();
+        if (shard.shipping().standing().standby()) {
+            throw new AdminException("REFUSED", "shard " + name + " is a standby: take the snapshot of its primary");
+        }
+        try {
+            shard.readBarrier(ReadConsistency.LINEARIZABLE, timeout).join();
+        } catch (CompletionException e) {
+            throw new AdminException("NOT_LEADER", e.getCause().getMessage(), e);
+        }
+        if (shard.status().applied().value() == 0) {
+            throw new AdminException("REFUSED", "shard " + name + " has no entry yet: there is nothing to keep");
+        }
+        long id = admit();
+        DaemonThreads.named("snapshot-" + name).newThread(() -> copy(shard, id)).start();
+        return DescriptorJson.object().put("id", id);
+    }
+
+    private synchronized long admit() {
+        if (pages.size() >= MOST_AT_ONCE) {
+            throw new AdminException(
+                    "REFUSED",
+                    "the shard's leader gives out " + MOST_AT_ONCE
+                            + " snapshots already: wait for one. That of a command" + " that was killed ends after "
+                            + IDLE.toMinutes() + " minutes");
+        }
+        long id = random.nextLong(1, Long.MAX_VALUE);
+        pages.put(id, new SynchronousQueue<>());
+        return id;
+    }
+
+    private void copy(HostedShard shard, long id) {
+        try {
+            SnapshotFile.Writer file = new SnapshotFile.Writer(
+                    shard.descriptor().shard(), shard.descriptor().application());
+            ByteArrayOutputStream page = new ByteArrayOutputStream();
+            shard.shipping().copyState(id, Batching.DEFAULT.bytes(), part -> {
+                file.write(part, page);
+                return page.size() < PAGE_BYTES && !part.last() || hand(shard, id, taken(page, part));
+            });
+        } catch (RuntimeException e) {
+            log.warn("[{}] no snapshot is given out", shard.descriptor().shard(), e);
+        } finally {
+            pages.remove(id);
+        }
+    }
+
+    private static JsonNode taken(ByteArrayOutputStream page, ShippedState upTo) {
+        ObjectNode answer = DescriptorJson.object().put("bytes", ObjectJson.text(Bytes.wrap(page.toByteArray())));
+        page.reset();
+        return upTo.last() ? answer.put("lsn", upTo.copy().lsn().value()) : answer;
+    }
+
+    /** False if nobody takes it. */
+    private boolean hand(HostedShard shard, long id, JsonNode page) {
+        long deadline = System.nanoTime() + IDLE.toNanos();
+        SynchronousQueue<JsonNode> reader = pages.get(id);
+        try {
+            while (pages.containsKey(id) && shard.status().leads() && System.nanoTime() - deadline < 0) {
+                if (reader.offer(page, LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+                    return true;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
+    /**
+     * The next page, which is given once: {@code {bytes, lsn?}}, in base 64, with the LSN of the state where it is the last; nothing if it is
+     * not ready yet.
+     */
+    JsonNode read(JsonNode arguments) {
+        SynchronousQueue<JsonNode> queue = pages.get(arguments.path("id").asLong());
+        if (queue == null) {
+            throw new AdminException(
+                    "FAILED",
+                    "its node does not lead the shard any more, was not asked for " + IDLE.toMinutes()
+                            + " minutes, or has failed and says why in its log");
+        }
+        try {
+            JsonNode page = queue.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            return page == null ? DescriptorJson.object() : page;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AdminException("INTERRUPTED", "its node stops", e);
+        }
+    }
+
+    /** No more is wanted; may be repeated. */
+    JsonNode end(JsonNode arguments) {
+        pages.remove(arguments.path("id").asLong());
+        return DescriptorJson.object();
+    }
+}

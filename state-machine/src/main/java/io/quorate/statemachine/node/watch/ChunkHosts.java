@@ -1,0 +1,81 @@
+package io.quorate.statemachine.node.watch;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.stripe.ChunkHost;
+import io.quorate.topology.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The nodes of this node's cluster, by the cluster's metadata. Who asks waits the first time only; later it is asked again in the
+ * background, now and then. Thread-safe.
+ */
+public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
+    private static final Logger log = LoggerFactory.getLogger(ChunkHosts.class);
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final String self;
+    private final Optional<TlsFiles> tls;
+    private volatile Map<NodeId, ChunkHost> known = Map.of();
+    /** Guarded by this. */
+    private CompletableFuture<Void> asking = CompletableFuture.completedFuture(null);
+
+    private long askedNanos = System.nanoTime() - VALID_NANOS;
+
+    /** @param self address of this node, which knows others */
+    public ChunkHosts(String self, Optional<TlsFiles> tls) {
+        this.self = self;
+        this.tls = tls;
+    }
+
+    @Override
+    public Map<NodeId, ChunkHost> get() {
+        CompletableFuture<Void> now;
+        synchronized (this) {
+            boolean old = known.isEmpty() || System.nanoTime() - askedNanos >= VALID_NANOS;
+            if (old && asking.isDone()) {
+                askedNanos = System.nanoTime();
+                asking = CompletableFuture.runAsync(this::ask);
+            }
+            now = asking;
+        }
+        if (known.isEmpty()) {
+            now.join();
+        }
+        return known;
+    }
+
+    private void ask() {
+        try (ClusterCalls calls =
+                new ClusterCalls(List.of(self), tls, PATIENCE, PATIENCE, line -> log.debug("{}", line))) {
+            known = ask(calls);
+        } catch (AdminException e) {
+            log.info("cannot see which nodes there are for chunks, knows {}: {}", known.keySet(), e.getMessage());
+        }
+    }
+
+    /** All nodes that are registered. */
+    public static Map<NodeId, ChunkHost> ask(ClusterCalls calls) {
+        Map<NodeId, ChunkHost> hosts = new TreeMap<>();
+        for (JsonNode node : calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), calls.deadline())
+                .path("nodes")) {
+            NodeRecord record = NodeRecord.read(node);
+            hosts.put(record.node(), new ChunkHost(record.address(), record.zone(), record.chunks()));
+        }
+        return Map.copyOf(hosts);
+    }
+}

@@ -1,0 +1,135 @@
+package io.quorate.statemachine.node.watch;
+
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
+import io.quorate.statemachine.node.ops.VersionOperations;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.ship.FollowedLog.Standing;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has standbys that this node leads take the place of their primaries, once those were silent for too long. Looks in a thread of its own: silence counts
+ * only while somebody listens, so that a node that stood still does not take what it missed for silence.
+ */
+public final class StandbyTakeover implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(StandbyTakeover.class);
+    private static final long LOOK_MILLIS = 300;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final long AGAIN_SECONDS = 10;
+
+    private final Duration after;
+    private final LongSupplier nanoTime;
+    private final ScheduledExecutorService thread;
+    /** Groups that are being promoted, or were in vain a moment ago. */
+    private final Set<UUID> tried = ConcurrentHashMap.newKeySet();
+
+    private long lookedNanos;
+    /** Since when there was no long break between two looks. */
+    private long awakeNanos;
+
+    /** @param after how long a primary may be silent */
+    public StandbyTakeover(Duration after, LongSupplier nanoTime) {
+        this.after = after;
+        this.nanoTime = nanoTime;
+        this.lookedNanos = nanoTime.getAsLong();
+        this.awakeNanos = lookedNanos;
+        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("standby-takeover"));
+    }
+
+    /** Looks at these from now on. */
+    public void start(Supplier<Collection<HostedShard>> shards) {
+        PeriodicWork.start(
+                thread,
+                "the look after silent primaries",
+                () -> look(shards.get()),
+                LOOK_MILLIS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private void look(Collection<HostedShard> shards) {
+        beginLook();
+        for (HostedShard shard : shards) {
+            Optional<Duration> silence = shard.shipping().silence();
+            if (isDue(shard.shipping().standing(), silence)
+                    && tried.add(shard.descriptor().groupId())) {
+                promote(shard, silence.orElseThrow());
+            }
+        }
+    }
+
+    /** To be called before {@link #isDue}, again and again. */
+    void beginLook() {
+        long now = nanoTime.getAsLong();
+        if (now - lookedNanos > after.toNanos() / 4) {
+            awakeNanos = now;
+        }
+        lookedNanos = now;
+    }
+
+    /** @param silence as {@link io.quorate.statemachine.host.ShardShipping#silence} */
+    boolean isDue(Standing standing, Optional<Duration> silence) {
+        boolean complete =
+                standing.standby() && !standing.copying() && standing.history().life() > 0;
+        return complete
+                && !standing.diverged() // which of two logs is the right one only a person knows
+                && lookedNanos - awakeNanos >= after.toNanos()
+                && silence.filter(lasted -> lasted.compareTo(after) >= 0).isPresent();
+    }
+
+    private void promote(HostedShard shard, Duration silence) {
+        Optional<PrimaryNews> primary = shard.shipping().primary();
+        shard.shipping().promote(false, TIMEOUT).whenComplete((outcome, bug) -> {
+            tell(shard.descriptor().shard(), silence, primary, outcome, bug);
+            CompletableFuture.delayedExecutor(AGAIN_SECONDS, TimeUnit.SECONDS)
+                    .execute(() -> tried.remove(shard.descriptor().groupId()));
+        });
+    }
+
+    private static void tell(
+            ShardId shard, Duration silence, Optional<PrimaryNews> primary, AppendOutcome outcome, Throwable bug) {
+        if (bug != null) {
+            log.error("[{}] the promotion of this standby met a bug; tried again", shard, bug);
+            return;
+        }
+        try {
+            long last = VersionOperations.committed(outcome, "the standby was promoted") - 1;
+            long lost = primary.map(news -> news.lsn().value() - last).orElse(0L);
+            log.warn(
+                    "[{}] PROMOTED: the primary was silent for {} s, and this standby takes writes in its place. It has everything up to entry {}; {}",
+                    shard,
+                    silence.toSeconds(),
+                    last,
+                    lost > 0
+                            ? "the primary had " + lost + " more when it was last heard of, which are lost, at least"
+                            : "the primary had no more when it was last heard of");
+        } catch (AdminException e) {
+            log.warn(
+                    "[{}] the primary has been silent for {} s, and this standby cannot take its place: {}; tried again",
+                    shard,
+                    silence.toSeconds(),
+                    e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}
