@@ -10,10 +10,13 @@ public final class DaemonThreads {
     /** Names them by a prefix and their number. */
     public static ThreadFactory named(String prefix) {
         AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, prefix + "-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
+        return task -> unstarted(prefix + "-" + number.incrementAndGet(), task);
+    }
+
+    /** Creates one thread with exactly this name. The caller starts it. */
+    public static Thread unstarted(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.statemachine.route;
 
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.RouteWatch.Known;
 import io.quorate.topology.ShardId;
@@ -15,7 +16,6 @@ import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /** The shard of one key, whichever that is at the time. */
@@ -86,7 +86,7 @@ record RoutedShard(Router router, Bytes key) implements ShardClient {
     }
 
     private static Optional<ReadUnavailableException> unavailable(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = Completions.cause(failure);
         return cause instanceof ReadUnavailableException unavailable ? Optional.of(unavailable) : Optional.empty();
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.wire.AdminCall;
 import io.quorate.statemachine.wire.AdminReply;
 import io.quorate.statemachine.wire.WireMessage;
@@ -8,7 +9,6 @@ import java.security.Principal;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
@@ -51,8 +51,7 @@ public final class AdminService implements BindableService {
     }
 
     private static AdminReply failed(String operation, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Completions.cause(failure);
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof AdminException named) {
             return new AdminReply.Failed(named.error(), message);

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.wire.ClientRequest;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -235,10 +235,7 @@ final class RequestHandler {
         public void accept(QueryResult result, Throwable failure) {
             served.giveRoomBack(credit);
             if (failure != null) {
-                refuse(
-                        failure instanceof CompletionException && failure.getCause() != null
-                                ? failure.getCause()
-                                : failure);
+                refuse(Completions.cause(failure));
             } else if (result.value().length() > served.limits().maxMessageBytes() - 1024) {
                 refuse(
                         RejectReason.TOO_LARGE,

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.client.core.Backoff;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
@@ -72,8 +73,7 @@ final class Archiver implements Runnable, SlotSender {
         this.stores = stores;
         this.backoff = backoff;
         this.random = new SplittableRandom(seed);
-        this.thread = new Thread(this, "archive-" + source.name());
-        thread.setDaemon(true);
+        this.thread = DaemonThreads.unstarted("archive-" + source.name(), this);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.client.core.Backoff;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ShipAnswer;
@@ -42,9 +43,7 @@ final class Farewell implements Runnable {
     }
 
     void start() {
-        Thread thread = new Thread(this, "farewell-" + name);
-        thread.setDaemon(true);
-        thread.start();
+        DaemonThreads.unstarted("farewell-" + name, this).start();
     }
 
     @Override

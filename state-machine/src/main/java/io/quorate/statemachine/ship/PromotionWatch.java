@@ -1,5 +1,6 @@
 package io.quorate.statemachine.ship;
 
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShipAnswer;
 import java.time.Duration;
@@ -27,8 +28,7 @@ final class PromotionWatch implements Runnable, SlotSender {
         this.source = source;
         this.target = ShipTarget.parse(source.target());
         this.connect = connect;
-        this.thread = new Thread(this, "watch-" + source.name());
-        thread.setDaemon(true);
+        this.thread = DaemonThreads.unstarted("watch-" + source.name(), this);
     }
 
     /** A standby that went on by itself has taken this shard's place: what is written here from now on would be lost. */

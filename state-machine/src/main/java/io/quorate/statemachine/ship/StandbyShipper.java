@@ -1,6 +1,7 @@
 package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.client.core.Backoff;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.wal.log.Bytes;
@@ -80,8 +81,7 @@ final class StandbyShipper implements Runnable, SlotSender {
         this.backoff = backoff;
         this.random = new SplittableRandom(seed);
         this.news = new StandbyNews(source.shard());
-        this.thread = new Thread(this, "ship-" + source.name());
-        thread.setDaemon(true);
+        this.thread = DaemonThreads.unstarted("ship-" + source.name(), this);
     }
 
     @Override

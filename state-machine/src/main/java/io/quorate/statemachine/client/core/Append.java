@@ -114,10 +114,6 @@ public class Append {
         return sequence;
     }
 
-    final boolean isEncoded() {
-        return record != null;
-    }
-
     final void encode(UUID newLife, long newSession, WriterId writer, long newSequence, long lowWater) {
         life = newLife;
         session = newSession;

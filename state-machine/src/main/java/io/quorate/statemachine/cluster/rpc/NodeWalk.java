@@ -2,6 +2,7 @@ package io.quorate.statemachine.cluster.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -132,10 +132,7 @@ final class NodeWalk {
     }
 
     private static AdminException reason(Answer answer) {
-        Throwable failure = answer.failure() instanceof CompletionException
-                        && answer.failure().getCause() != null
-                ? answer.failure().getCause()
-                : answer.failure();
+        Throwable failure = Completions.cause(answer.failure());
         if (failure instanceof AdminException known) {
             return known;
         }
