@@ -3,7 +3,7 @@ package io.quorate.paxos.core;
 import io.quorate.topology.parity.StripeCodec;
 
 /**
- * The limits and timeouts of a replica. No safety property depends on them, and members may use different ones.
+ * The limits and timeouts of a replica. All members must use the same {@code dataShares}; the others may differ.
  *
  * @param electionTimeoutMillis how long a leader may be silent, or without a majority
  * @param stallTimeoutMillis how long a leader waits for its disk or for a commit before it steps down, and a candidate for its promises

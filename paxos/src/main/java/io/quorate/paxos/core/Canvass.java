@@ -1,0 +1,154 @@
+package io.quorate.paxos.core;
+
+import io.quorate.topology.PeerId;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What a replica does while it has no leader: it asks the members in rounds. If a majority has no leader either, it may campaign. The
+ * rounds change no promise, so a replica that is cut off or returns disturbs no leader. As in OmniPaxos, connectivity decides and not the
+ * length of the log.
+ */
+final class Canvass {
+    /** The longest pause between rounds, in retry intervals. */
+    private static final int MAX_BACKOFF = 8;
+
+    private final Context context;
+    private final SlotLog log;
+    private final Acceptor acceptor;
+    private final Set<PeerId> supporters = new HashSet<>();
+    private Ballot highest = Ballot.ZERO;
+    private int bid;
+    private int rounds;
+    private boolean hasYielded;
+    private long nextRoundAt;
+    private long bidsFrom;
+
+    /** The replica that is expected to lead soon; null if there is none. */
+    private PeerId awaited;
+
+    private long awaitedUntil;
+
+    Canvass(Context context, SlotLog log, Acceptor acceptor) {
+        this.context = context;
+        this.log = log;
+        this.acceptor = acceptor;
+        nextRoundAt = context.now;
+        bidsFrom = context.now;
+    }
+
+    /** Begins again, after the loss of a leader or of a campaign. */
+    void restart(long delayMillis) {
+        withdraw();
+        rounds = 0;
+        hasYielded = false;
+        awaited = null;
+        nextRoundAt = context.now + delayMillis;
+    }
+
+    private void withdraw() {
+        supporters.clear();
+        bid = 0;
+    }
+
+    /** Makes no bid for some time, which gives other voters precedence. */
+    void abstain(long millis) {
+        bidsFrom = context.now + millis;
+    }
+
+    /** Starts the next round now, because its outcome may differ from the last one's. */
+    void retryNow() {
+        nextRoundAt = context.now;
+    }
+
+    /** Neither asks nor supports others while a peer campaigns. */
+    void await(PeerId candidate) {
+        restart(0);
+        awaited = candidate;
+        awaitedUntil = context.now + 2 * context.settings.electionTimeoutMillis();
+    }
+
+    void stopAwaiting(PeerId peer) {
+        if (peer.equals(awaited)) {
+            awaited = null;
+        }
+    }
+
+    boolean isAwaiting() {
+        return awaited != null && context.now < awaitedUntil;
+    }
+
+    void observe(Ballot ballot) {
+        highest = highest.max(ballot);
+    }
+
+    /** Returns a ballot above all that this replica has promised or seen in the current configuration. */
+    Ballot nextBallot() {
+        Configuration configuration = log.configuration();
+        long round = Stream.of(
+                        acceptor.promised(), highest, log.history().head().origin())
+                .filter(ballot -> ballot.configuration() == configuration.number())
+                .mapToLong(Ballot::round)
+                .max()
+                .orElse(0);
+        return new Ballot(configuration.number(), round + 1, configuration.seat(context.self));
+    }
+
+    boolean isRoundDue() {
+        return !isAwaiting() && context.now >= nextRoundAt;
+    }
+
+    void beginRound(boolean canLead) {
+        withdraw();
+        if (canLead && context.now >= bidsFrom) {
+            bid = 1 + context.random.nextInt(Integer.MAX_VALUE);
+            supporters.add(context.self);
+        }
+        long retry = context.settings.retryMillis();
+        rounds = Math.min(rounds + 1, MAX_BACKOFF);
+        nextRoundAt = context.now + retry * rounds + context.random.nextLong(retry);
+        if (context.now < bidsFrom) {
+            nextRoundAt = Math.min(nextRoundAt, bidsFrom);
+        }
+        Configuration configuration = log.configuration();
+        Message inquiry = new Message.Inquiry(acceptor.promised(), configuration.number(), log.committed(), bid);
+        context.others(configuration).forEach(member -> context.send(member, inquiry));
+    }
+
+    /** Decides whether this replica, which has no leader, supports a bid. */
+    boolean considers(PeerId from, Message.Inquiry inquiry, boolean canLead) {
+        if (inquiry.bid() <= 0) {
+            if (bid > 0 && !supporters.contains(from)) {
+                // The sender may have just started or lost its leader, and would now support this replica.
+                retryNow();
+            }
+            return false;
+        }
+        boolean isFarBehind = log.committed() - inquiry.committed() > context.settings.maxOpenSlots();
+        if (isAwaiting() || inquiry.configuration() < log.configuration().number() || canLead && isFarBehind) {
+            return false;
+        }
+        if (!hasYielded && (bid == 0 || outbids(inquiry))) {
+            // Yielding avoids a duel. It happens only once, because the other replica may be unable to win.
+            hasYielded = true;
+            withdraw();
+            nextRoundAt = context.now + 2 * context.settings.retryMillis();
+        }
+        return true;
+    }
+
+    private boolean outbids(Message.Inquiry inquiry) {
+        return inquiry.committed() != log.committed() ? inquiry.committed() > log.committed() : inquiry.bid() > bid;
+    }
+
+    void answered(PeerId from, Message.Standing standing) {
+        if (bid > 0 && standing.supports()) {
+            supporters.add(from);
+        }
+    }
+
+    boolean hasMajority() {
+        return bid > 0 && log.configuration().hasMajority(supporters::contains);
+    }
+}

@@ -1,0 +1,67 @@
+package io.quorate.paxos.core;
+
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** What all parts of a replica share: its identity, the time of the current event, the reachable peers and the sink for actions. */
+final class Context {
+    final PeerId self;
+    final PaxosSettings settings;
+    final RandomGenerator random;
+    long now;
+
+    private final Consumer<Action> sink;
+    private final Set<PeerId> reachable = new HashSet<>();
+
+    Context(long now, PeerId self, PaxosSettings settings, RandomGenerator random, Consumer<Action> sink) {
+        this.now = now;
+        this.self = self;
+        this.settings = settings;
+        this.random = random;
+        this.sink = sink;
+        reachable.add(self);
+    }
+
+    void emit(Action action) {
+        sink.accept(action);
+    }
+
+    void send(PeerId to, Message message) {
+        emit(new Action.Send(to, message));
+    }
+
+    /** Returns true if at least {@code millis} have passed since a time. */
+    boolean elapsed(long since, long millis) {
+        return now - millis >= since;
+    }
+
+    boolean reaches(PeerId peer) {
+        return reachable.contains(peer);
+    }
+
+    void setReachable(PeerId peer, boolean isReachable) {
+        if (isReachable) {
+            reachable.add(peer);
+        } else {
+            reachable.remove(peer);
+        }
+    }
+
+    /** Returns the reachable members other than this replica, sorted by id. */
+    List<PeerId> others(Configuration configuration) {
+        return configuration.members().stream()
+                .map(Peer::id)
+                .filter(id -> !id.equals(self) && reaches(id))
+                .toList();
+    }
+
+    /** Returns the exception for a broken invariant. */
+    IllegalStateException bug(String fact) {
+        return new IllegalStateException(fact + " on " + self);
+    }
+}

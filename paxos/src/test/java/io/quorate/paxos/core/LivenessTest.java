@@ -1,0 +1,94 @@
+package io.quorate.paxos.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LivenessTest {
+    private static final long TIMEOUT = 100;
+    private static final PeerId PEER = ScriptedGroup.peer(1, Role.VOTER).id();
+    private static final Ping MUTUAL = new Ping(5, true, true);
+
+    private final List<Ping> pings = new ArrayList<>();
+    private final List<PeerEvent> events = new ArrayList<>();
+    private final Liveness liveness = new Liveness(0, 1, TIMEOUT, new Liveness.Output() {
+        @Override
+        public void ping(PeerId to, Ping ping) {
+            pings.add(ping);
+        }
+
+        @Override
+        public void changed(PeerId peer, PeerEvent event) {
+            events.add(event);
+        }
+    });
+
+    private void tick(long from, long to) {
+        for (long now = from; now <= to; now += 10) {
+            liveness.tick(now);
+        }
+    }
+
+    @Test
+    void aPeerIsReachableOnlyWhileItHearsThisNodeToo() {
+        liveness.receive(0, PEER, new Ping(5, false, true));
+        assertThat(events).isEmpty();
+        assertThat(pings).containsExactly(new Ping(1, true, false));
+
+        liveness.receive(1, PEER, MUTUAL);
+        assertThat(liveness.reachable()).containsExactly(PEER);
+        liveness.receive(2, PEER, new Ping(5, false, true));
+        assertThat(events).containsExactly(PeerEvent.REACHABLE, PeerEvent.UNREACHABLE);
+    }
+
+    @Test
+    void aSilentPeerBecomesUnreachableAtTheTimeout() {
+        liveness.receive(0, PEER, MUTUAL);
+        tick(0, TIMEOUT - 10);
+        assertThat(liveness.reachable()).containsExactly(PEER);
+
+        liveness.tick(TIMEOUT);
+        assertThat(events).endsWith(PeerEvent.UNREACHABLE);
+    }
+
+    @Test
+    void aPauseOfThisNodeIsNotTakenForThePeersSilence() {
+        liveness.receive(0, PEER, MUTUAL);
+        liveness.tick(10 * TIMEOUT);
+
+        assertThat(events).containsExactly(PeerEvent.REACHABLE);
+    }
+
+    @Test
+    void aBrokenStreamAndANewStartNumberAreReportedAtOnce() {
+        liveness.receive(0, PEER, MUTUAL);
+        liveness.receive(1, PEER, new Ping(6, true, true));
+        liveness.streamBroke(PEER);
+
+        assertThat(events).containsExactly(PeerEvent.REACHABLE, PeerEvent.RESTARTED, PeerEvent.UNREACHABLE);
+    }
+
+    @Test
+    void closingAGroupChangesTheStartNumber() {
+        liveness.watch(PEER);
+        liveness.groupClosed();
+        liveness.tick(0);
+
+        assertThat(pings).extracting(Ping::start).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void pingsEndWhenNeitherSideWatches() {
+        liveness.watch(PEER);
+        liveness.receive(0, PEER, new Ping(5, true, false));
+        liveness.unwatch(PEER);
+        pings.clear();
+        tick(0, 3 * TIMEOUT);
+
+        assertThat(pings).isEmpty();
+    }
+}
