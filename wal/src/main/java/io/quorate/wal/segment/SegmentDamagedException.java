@@ -9,15 +9,24 @@ public final class SegmentDamagedException extends IOException {
 
     private final transient Path file;
     private final long offset;
+    private final String what;
 
     SegmentDamagedException(Path file, long offset, String what, Throwable cause) {
-        super(
+        this(
+                file,
+                offset,
+                what,
                 file + " is damaged at offset " + offset + ": " + what
                         + ". Restore it from a replica or a backup; 'quorate wal inspect' shows what is intact, and"
                         + " 'quorate wal repair' can cut what is not, which loses it",
                 cause);
+    }
+
+    SegmentDamagedException(Path file, long offset, String what, String message, Throwable cause) {
+        super(message, cause);
         this.file = file;
         this.offset = offset;
+        this.what = what;
     }
 
     /** The damaged file; null only in a copy that was serialized. */
@@ -28,5 +37,10 @@ public final class SegmentDamagedException extends IOException {
     /** Where the damage begins, in bytes. */
     public long offset() {
         return offset;
+    }
+
+    /** Returns what is wrong there, without the file, the offset and the advice. */
+    public String what() {
+        return what;
     }
 }

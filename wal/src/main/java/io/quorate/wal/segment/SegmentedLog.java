@@ -85,10 +85,15 @@ public final class SegmentedLog implements Closeable {
         long last = opened.contents().lastLsn();
         if (last < checkpoint) {
             opened.open().close();
-            throw new IOException("the log in " + directory.pathOf("") + " ends with entry " + last
-                    + ", but its checkpoint is at " + checkpoint
-                    + ": files are missing at its end. Restore them, or run"
-                    + " 'quorate wal repair', which begins the log anew behind the checkpoint");
+            String what = "the log in " + directory.pathOf("") + " ends with entry " + last
+                    + ", but its checkpoint is at " + checkpoint + ": files are missing at its end";
+            throw new SegmentDamagedException(
+                    directory.pathOf(SegmentFormat.nameOf(opened.open().firstLsn())),
+                    opened.contents().summary().end(),
+                    what,
+                    what
+                            + ". Restore them, or run 'quorate wal repair', which begins the log anew behind the checkpoint",
+                    null);
         }
         return new SegmentedLog(directory, identity, limits, opened, checkpoint, background);
     }
