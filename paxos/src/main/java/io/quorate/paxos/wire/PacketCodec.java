@@ -1,0 +1,105 @@
+package io.quorate.paxos.wire;
+
+import io.quorate.paxos.core.Entry;
+import io.quorate.paxos.core.Message;
+import io.quorate.paxos.core.Ping;
+import io.quorate.paxos.core.Vote;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The binary form of a {@link Packet}. A packet of an unknown version is refused whole.
+ *
+ * <pre>
+ * u8    version, 1
+ *       sender: peer id, its address: text, receiver: peer id      see {@link ValueCodec}
+ * flag  and if it is set a ping: start u64, hearsYou flag, watching flag
+ * list  of (group: 16 bytes, message)                              see {@link MessageCodec}
+ * u32   CRC32C of all before
+ * </pre>
+ */
+public final class PacketCodec {
+    /** The longest packet. */
+    public static final int MAX_BYTES = 128 << 20;
+
+    private static final int VERSION = 1;
+    private static final int MESSAGE_BYTES = 64;
+
+    private PacketCodec() {}
+
+    /**
+     * Encodes a packet, and copies each large payload once.
+     *
+     * @throws IllegalArgumentException if the result would be longer than {@link #MAX_BYTES}
+     */
+    public static Bytes encode(Packet packet) {
+        Encoder out = new Encoder().u8(VERSION);
+        ValueCodec.writePeerId(out, packet.from());
+        ValueCodec.writePeerId(out.text(packet.fromAddress()), packet.to());
+        out.flag(packet.ping().isPresent());
+        packet.ping()
+                .ifPresent(ping -> out.u64(ping.start()).flag(ping.hearsYou()).flag(ping.watching()));
+        out.list(packet.items(), (to, item) -> MessageCodec.write(to.uuid(item.group()), item.message()));
+        byte[] bytes = out.toArray(Integer.BYTES, MAX_BYTES);
+        int end = bytes.length - Integer.BYTES;
+        ByteBuffer.wrap(bytes).putInt(end, Bytes.wrap(bytes).crc32c(0, end));
+        return Bytes.wrap(bytes);
+    }
+
+    /**
+     * Decodes a packet, whose large payloads share the input's array.
+     *
+     * @throws CorruptFormatException if the bytes are not an intact packet of a known version
+     */
+    public static Packet decode(Bytes bytes) {
+        int end = bytes.length() - Integer.BYTES;
+        if (end < 1 || bytes.length() > MAX_BYTES) {
+            throw new CorruptFormatException(
+                    "a Paxos packet cannot have " + bytes.length() + " bytes; the limits are 5 and " + MAX_BYTES);
+        }
+        if (bytes.at(0) != VERSION) {
+            throw new CorruptFormatException("a Paxos packet has version " + (bytes.at(0) & 0xff)
+                    + ", but this build knows only version " + VERSION);
+        }
+        if (bytes.intAt(end) != bytes.crc32c(0, end)) {
+            throw new CorruptFormatException(
+                    "a Paxos packet of " + bytes.length() + " bytes does not match its checksum");
+        }
+        return Decoder.decode("a Paxos packet", bytes.slice(1, end - 1), PacketCodec::read);
+    }
+
+    /** Estimates how many bytes a message adds to a packet. Only entries that list many members exceed the estimate. */
+    public static int weight(Message message) {
+        long weight = MESSAGE_BYTES;
+        if (message instanceof Message.Accept accept) {
+            for (Entry entry : accept.entries()) {
+                weight += entry.weight();
+            }
+        } else if (message instanceof Message.Promise promise) {
+            weight += weight(promise.votes());
+        } else if (message instanceof Message.Fetched fetched) {
+            weight += weight(fetched.votes());
+        } else if (message instanceof Message.Gathered gathered) {
+            weight += weight(gathered.votes());
+        } else if (message instanceof Message.Gather gather) {
+            weight += (long) Long.BYTES * gather.slots().size();
+        }
+        return (int) Math.min(weight, Integer.MAX_VALUE);
+    }
+
+    private static long weight(List<Vote> votes) {
+        return votes.stream().mapToLong(vote -> vote.entry().weight()).sum();
+    }
+
+    private static Packet read(Decoder in) {
+        return new Packet(
+                ValueCodec.readPeerId(in),
+                in.text(),
+                ValueCodec.readPeerId(in),
+                in.flag() ? Optional.of(new Ping(in.u64(), in.flag(), in.flag())) : Optional.empty(),
+                in.list(from -> new Packet.Item(from.uuid(), MessageCodec.read(from))));
+    }
+}
