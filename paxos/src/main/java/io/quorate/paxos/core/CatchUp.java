@@ -46,10 +46,11 @@ final class CatchUp {
             return;
         }
         if (asking && askedAfter == log.committed()) {
-            if (!context.elapsed(askedAt, context.settings.electionTimeoutMillis())) {
+            boolean isGone = !peer.equals(source) && !context.reaches(source);
+            if (!isGone && !context.elapsed(askedAt, context.settings.electionTimeoutMillis())) {
                 return;
             }
-            failures++;
+            failures = isGone ? 0 : failures + 1;
         }
         List<PeerId> others = context.others(log.configuration());
         boolean triesOther = failures % 2 == 1 && !others.isEmpty();

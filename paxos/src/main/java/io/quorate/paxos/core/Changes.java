@@ -40,7 +40,6 @@ final class Changes {
         long probe;
         long neededDurable;
         long neededWhole = -1;
-        long stopSlot;
         long askedAt = Long.MIN_VALUE;
     }
 
@@ -128,7 +127,7 @@ final class Changes {
             request.stage = Stage.DRAINING;
         } else {
             request.stage = Stage.SEALED;
-            request.stopSlot = request.leadership.seal(request.next);
+            request.leadership.seal(request.next);
         }
     }
 
@@ -225,7 +224,9 @@ final class Changes {
     }
 
     private void awaitSuccessor() {
-        if (log.committed() < request.stopSlot || roles.status() == View.Status.ELECTED) {
+        // Until a later ballot has chosen something, or the stop sign itself is chosen, the outcome is open.
+        if (!log.history().head().origin().isAbove(request.leadership.ballot)
+                || roles.status() == View.Status.ELECTED) {
             return;
         }
         Configuration current = log.configuration();

@@ -71,6 +71,13 @@ final class Following {
         inDoubt = true;
     }
 
+    /** Another member has lost the leader. That is a reason to check on it, unless it has just been heard. */
+    void doubtIfSilent() {
+        if (context.elapsed(heardAt, context.settings.electionTimeoutMillis())) {
+            doubt();
+        }
+    }
+
     void tick() {
         if (!isIdle() && context.elapsed(askedAt, context.settings.retryMillis())) {
             askedAt = context.now;

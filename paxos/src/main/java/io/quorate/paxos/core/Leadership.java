@@ -91,12 +91,11 @@ final class Leadership {
         return replication.last();
     }
 
-    /** Places a stop sign and returns its slot. */
-    long seal(Configuration next) {
+    /** Places a stop sign. */
+    void seal(Configuration next) {
         place(new Entry.StopSign(ballot, next), List.of());
         sealed = true;
         replication.pushAll();
-        return replication.last();
     }
 
     private void place(Entry entry, List<Entry.Share> shares) {

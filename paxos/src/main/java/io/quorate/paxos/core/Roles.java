@@ -70,8 +70,9 @@ final class Roles {
         canvass.stopAwaiting(from);
         if (following != null && following.leader.equals(from) && !following.ballot.isAbove(inquiry.promised())) {
             resign();
-        }
-        if (leadership != null) {
+        } else if (following != null) {
+            following.doubtIfSilent();
+        } else if (leadership != null) {
             leadership.replication.follower(from).ifPresent(this::recheck);
         }
         offer(from, inquiry.committed());

@@ -138,6 +138,15 @@ class ElectionTest {
     }
 
     @Test
+    void aFollowerThatMissedTheClosingChecksOnTheLeaderWhenAnotherAsks() {
+        group.node(0).losePower();
+        group.node(1).replica.peerChanged(group.now, group.node(0).id(), PeerEvent.RESTARTED);
+        group.runOut();
+
+        assertThat(group.leader()).isNotSameAs(group.node(0));
+    }
+
+    @Test
     void theClosingOfAnotherGroupCausesNoElection() {
         announceRestartOfLeader();
         group.runOut();

@@ -132,6 +132,29 @@ class ReconfigurationTest {
     }
 
     @Test
+    void aChangeEndsAsSoonAsALaterLeaderHasMadeItsStopSignVoid() {
+        ScriptedNode old = group.node(0);
+        group.loses = envelope -> envelope.message() instanceof Message.Accept accept
+                && !accept.entries().isEmpty();
+        old.propose("lost");
+        beginRemoval(group.node(2));
+        group.settle();
+        group.cut(0, 1);
+        group.cut(0, 2);
+        group.loses = envelope -> false;
+        group.runOut();
+        group.mend(0, 1);
+        group.mend(0, 2);
+        group.run(ScriptedGroup.TIMEOUT);
+
+        assertThat(old.emitted(Action.Finished.class))
+                .singleElement()
+                .extracting(finished -> finished.failure().orElseThrow().message())
+                .asString()
+                .contains("members are unchanged");
+    }
+
+    @Test
     void aRemovedPeerJoinsAgainFromItsTombstoneAndCanLead() {
         ScriptedNode third = group.node(2);
         group.commit("a");
