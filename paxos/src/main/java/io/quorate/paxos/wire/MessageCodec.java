@@ -73,8 +73,8 @@ final class MessageCodec {
         return switch (kind) {
             case INQUIRY -> new Message.Inquiry(readBallot(in), in.counter(), in.counter(), in.integer());
             case STANDING -> new Message.Standing(readBallot(in), in.counter(), in.flag());
-            case PREPARE -> new Message.Prepare(readBallot(in), in.counter(), in.counter());
-            case PROMISE -> new Message.Promise(readBallot(in), in.counter(), in.counter(), readVotes(in), in.flag());
+            case PREPARE -> new Message.Prepare(readBallot(in), in.counter(), in.number());
+            case PROMISE -> new Message.Promise(readBallot(in), in.counter(), in.number(), readVotes(in), in.flag());
             case REJECTED -> new Message.Rejected(readBallot(in), readBallot(in), in.counter());
             case ACCEPT -> readAccept(in);
             case ACCEPTED -> readAccepted(in);

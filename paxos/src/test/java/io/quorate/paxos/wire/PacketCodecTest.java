@@ -63,6 +63,16 @@ class PacketCodecTest {
     }
 
     @Example
+    void aCandidateCanAskForThePageAfterAllSlots() {
+        Packet packet = new Values(1)
+                .packet(List.of(
+                        new Message.Prepare(BALLOT, -1, Long.MAX_VALUE),
+                        new Message.Promise(BALLOT, -1, Long.MAX_VALUE, List.of(), false)));
+
+        assertThat(PacketCodec.decode(PacketCodec.encode(packet))).isEqualTo(packet);
+    }
+
+    @Example
     void anUnknownVersionIsNamed() {
         assertThatThrownBy(() -> PacketCodec.decode(summed(new Encoder().u8(2).toBytes())))
                 .isInstanceOf(CorruptFormatException.class)
