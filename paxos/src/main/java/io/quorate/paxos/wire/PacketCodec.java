@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * <pre>
  * u8    version, 1
- *       sender: peer id, its address: text, receiver: peer id      see {@link ValueCodec}
+ *       sender: peer id, its address: text, receiver: peer id, its address: text      see {@link ValueCodec}
  * flag  and if it is set a ping: start u64, hearsYou flag, watching flag
  * list  of (group: 16 bytes, message)                              see {@link MessageCodec}
  * u32   CRC32C of all before
@@ -39,7 +39,7 @@ public final class PacketCodec {
         Encoder out = new Encoder().u8(VERSION);
         ValueCodec.writePeerId(out, packet.from());
         ValueCodec.writePeerId(out.text(packet.fromAddress()), packet.to());
-        out.flag(packet.ping().isPresent());
+        out.text(packet.toAddress()).flag(packet.ping().isPresent());
         packet.ping()
                 .ifPresent(ping -> out.u64(ping.start()).flag(ping.hearsYou()).flag(ping.watching()));
         out.list(packet.items(), (to, item) -> MessageCodec.write(to.uuid(item.group()), item.message()));
@@ -99,6 +99,7 @@ public final class PacketCodec {
                 ValueCodec.readPeerId(in),
                 in.text(),
                 ValueCodec.readPeerId(in),
+                in.text(),
                 in.flag() ? Optional.of(new Ping(in.u64(), in.flag(), in.flag())) : Optional.empty(),
                 in.list(from -> new Packet.Item(from.uuid(), MessageCodec.read(from))));
     }
