@@ -72,6 +72,16 @@ final class Acceptor {
         return log.committed() < checkpointAtStart;
     }
 
+    /** Returns the last slot that was handed to the disk or is in a checkpoint, apart from leftovers of earlier epochs. */
+    long lastLogged() {
+        return Math.max(checkpointAtStart, isInEpoch() ? received : log.last());
+    }
+
+    /** Returns the part of {@link #lastLogged} that is on disk. */
+    long lastDurable() {
+        return Math.max(checkpointAtStart, isInEpoch() ? durable : log.lastDurable());
+    }
+
     /** Raises the promise to a ballot that is not refused. */
     void promise(Ballot ballot) {
         if (promised.isAbove(ballot)) {

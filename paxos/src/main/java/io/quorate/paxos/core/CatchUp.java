@@ -1,7 +1,9 @@
 package io.quorate.paxos.core;
 
 import io.quorate.topology.PeerId;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Learns chosen entries by pulling them from a peer that is ahead, one page at a time and no faster than the disk writes them. It has no
@@ -22,6 +24,11 @@ final class CatchUp {
     private long askedAt;
     private long askedAfter = -1;
     private int failures;
+
+    /** The peers that know the slot after {@code blockedAfter} to be chosen, but have no usable record of it. */
+    private final Set<PeerId> blocked = new HashSet<>();
+
+    private long blockedAfter = -1;
 
     CatchUp(Context context, SlotLog log, Acceptor acceptor, Checkpoints checkpoints) {
         this.context = context;
@@ -75,7 +82,7 @@ final class CatchUp {
         for (Vote vote : fetched.votes()) {
             if (vote.slot() == log.committed() + 1 && vote.slot() <= fetched.committed()) {
                 if (!acceptor.learn(vote)) {
-                    askForCheckpointAsLastResort(from);
+                    noteUnusable(from);
                     return;
                 }
                 failures = 0;
@@ -86,7 +93,21 @@ final class CatchUp {
         }
     }
 
-    private void askForCheckpointAsLastResort(PeerId from) {
+    /**
+     * Returns true if a peer is ahead but cannot supply the next slot. The other voters may have to choose that slot again, and the peer
+     * must not keep them from it.
+     */
+    boolean cannotLearnFrom(PeerId peer) {
+        return blockedAfter == log.committed() && blocked.contains(peer);
+    }
+
+    private void noteUnusable(PeerId from) {
+        if (blockedAfter != log.committed()) {
+            blockedAfter = log.committed();
+            blocked.clear();
+        }
+        blocked.add(from);
+        // When no member has the record, a checkpoint may still cover the slot.
         if (failures >= 2 * log.configuration().members().size()) {
             checkpoints.request(from, log.committed() + 1);
         }

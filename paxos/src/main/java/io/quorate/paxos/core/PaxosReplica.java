@@ -247,12 +247,11 @@ public final class PaxosReplica {
 
     /** Returns the extent of the log. */
     public Progress progress() {
-        boolean inEpoch = acceptor.isInEpoch();
         Leadership leadership = roles.leadership();
         return new Progress(
                 log.base(),
-                inEpoch ? acceptor.received() : log.last(),
-                inEpoch ? acceptor.durable() : log.lastDurable(),
+                acceptor.lastLogged(),
+                acceptor.lastDurable(),
                 log.committed(),
                 learner.catchUp.announced(),
                 leadership == null ? -1 : Math.min(acceptor.durable(), leadership.replication.slowest(true)));

@@ -1,7 +1,7 @@
 package io.quorate.paxos.core;
 
 /**
- * The extent of a replica's log, as slots. What a checkpoint covers counts as logged, durable and committed.
+ * The extent of a replica's log, as slots. What a checkpoint covers counts as logged and durable.
  *
  * @param base only a checkpoint covers the slots up to here
  * @param logged the last slot that was handed to the disk

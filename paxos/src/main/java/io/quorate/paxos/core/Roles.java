@@ -118,8 +118,9 @@ final class Roles {
 
     void rejected(PeerId from, Message.Rejected rejected) {
         canvass.observe(rejected.promised());
-        if (leadership != null && leadership.ballot.equals(rejected.ballot())
-                || candidacy != null && candidacy.ballot.equals(rejected.ballot())) {
+        boolean isOwn = leadership != null && leadership.ballot.equals(rejected.ballot())
+                || candidacy != null && candidacy.ballot.equals(rejected.ballot());
+        if (isOwn && !learner.catchUp.cannotLearnFrom(from)) {
             resign();
             canvass.restart(context.random.nextLong(context.settings.retryMillis()));
         }
@@ -184,8 +185,10 @@ final class Roles {
             return false;
         }
         if (acceptor.isAhead(ballot)) {
-            resign();
-            canvass.await(from);
+            if (!learner.catchUp.cannotLearnFrom(from)) {
+                resign();
+                canvass.await(from);
+            }
             offer(from, committed);
             return false;
         }

@@ -7,6 +7,8 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.wal.log.Bytes;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -117,6 +119,41 @@ class RecoveryTest {
         group.runOut();
 
         group.assertRunningNodesHave("a", "b");
+    }
+
+    @Test
+    void damageBelowTheCheckpointDoesNotLowerWhatIsReportedAsDurable() {
+        group.commit("a", "b");
+        group.crash(second);
+        second.checkpoint = new ScriptedNode.Checkpoint(2, List.of("a", "b"));
+        second.votes.put(1L, Vote.damaged(1));
+        second.votes.put(2L, Vote.damaged(2));
+        group.loses = envelope -> envelope.message() instanceof Message.Fetched;
+        group.start(second);
+        group.run(ScriptedGroup.TIMEOUT);
+        assertThat(second.replica.progress().durable()).isEqualTo(2);
+
+        group.loses = envelope -> false;
+        group.runOut();
+        group.commit("c");
+        group.assertRunningNodesHave("a", "b", "c");
+    }
+
+    @Test
+    void theOthersChooseAStopSignAgainIfTheOnlyReplicaThatKnowsItCannotSupplyIt() {
+        ScriptedNode newcomer = group.join(ScriptedGroup.peer(3, Role.VOTER));
+        group.loses = envelope -> first.replica.view().configuration().number() == 2;
+        first.replica.change(group.now, 100, new Change.Put(newcomer.peer, Optional.empty()), 10_000);
+        group.run(ScriptedGroup.TIMEOUT);
+        group.crash(first);
+        first.votes.put(1L, Vote.damaged(1));
+        group.start(first);
+        group.loses = envelope -> false;
+        group.runOut();
+        group.commit("a");
+
+        group.assertRunningNodesHave("a");
+        assertThat(second.replica.view().configuration().number()).isEqualTo(2);
     }
 
     @Test
