@@ -1,6 +1,6 @@
 package io.quorate.cli.http;
 
-import io.quorate.statemachine.raft.TransferBackoff;
+import io.quorate.statemachine.shard.health.TransferBackoff;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.LogStatus;
 import java.util.ArrayList;

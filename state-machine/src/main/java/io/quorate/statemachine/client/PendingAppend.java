@@ -8,10 +8,10 @@ import io.quorate.wal.log.WriteConcern;
 import java.util.concurrent.CompletableFuture;
 
 /** An append that a caller waits for. */
-final class PendingAppend extends Append {
+public final class PendingAppend extends Append {
     private final CompletableFuture<AppendOutcome> future = new CompletableFuture<>();
 
-    PendingAppend(Bytes command, WriteConcern concern, long deadlineNanos) {
+    public PendingAppend(Bytes command, WriteConcern concern, long deadlineNanos) {
         super(EntryKind.USER, command, concern, deadlineNanos);
     }
 

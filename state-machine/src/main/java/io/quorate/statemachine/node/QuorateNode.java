@@ -31,6 +31,7 @@ import io.quorate.statemachine.service.ServedNode;
 import io.quorate.statemachine.service.ShardLocator;
 import io.quorate.statemachine.service.ShipService;
 import io.quorate.statemachine.service.StreamLimits;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.stripe.GrpcChunkNodes;
 import io.quorate.statemachine.stripe.StripeKeeper;
@@ -123,8 +124,8 @@ public final class QuorateNode implements AutoCloseable {
         }
 
         @Override
-        public Optional<RatisShardHost> host() {
-            return QuorateNode.this.host();
+        public Optional<ShardHost> host() {
+            return QuorateNode.this.host().map(RatisShardHost::shards);
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.wal.log.EntryKind;
+import io.quorate.statemachine.shard.batch.WriteLimits;
 
 /**
  * Bounds of a shard's write path on its leader.
@@ -22,9 +22,6 @@ public record BatchLimits(
     /** For shards that are few and busy. */
     public static final BatchLimits DEFAULT = new BatchLimits(2 << 20, 2 << 20, 2048, 4, 1 << 16, 64 << 20);
 
-    /** That a record with the largest record of a primary may be longer: the history of its log, and the place of the entry. */
-    static final int SHIPPING_BYTES = 7 << 10;
-
     public BatchLimits {
         if (maxRecordBytes < 1024 || maxBatchBytes < maxRecordBytes) {
             throw new IllegalArgumentException("batch of " + maxBatchBytes + " bytes must hold a record of "
@@ -35,8 +32,8 @@ public record BatchLimits(
         }
     }
 
-    /** Of a record of some kind, in bytes. */
-    int largest(EntryKind kind) {
-        return kind == EntryKind.SHIPPED || kind == EntryKind.STATE ? maxBatchBytes + SHIPPING_BYTES : maxRecordBytes;
+    WriteLimits toWriteLimits() {
+        return new WriteLimits(
+                maxRecordBytes, maxBatchBytes, maxBatchRecords, maxInFlight, maxQueuedRecords, maxQueuedBytes);
     }
 }

@@ -1,8 +1,10 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.raft.compat.RatisRoles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.conf.Parameters;
@@ -33,7 +35,7 @@ public final class GrpcWiring {
 
     /**
      * gRPC cancels a call once the call ends during which it was made. What a node asks of others is shared by many who wait
-     * ({@link SharedRounds}), or goes on behind an answer: it must outlive that call.
+     * ({@link io.quorate.statemachine.concurrent.SharedRounds}), or goes on behind an answer: it must outlive that call.
      */
     private static final ClientInterceptor DETACHED = new ClientInterceptor() {
         @Override
@@ -72,7 +74,10 @@ public final class GrpcWiring {
     }
 
     static Parameters parameters(
-            Optional<TlsFiles> tls, GrpcServices.Customizer services, ServerServiceDefinition peers, RatisRoles roles)
+            Optional<TlsFiles> tls,
+            GrpcServices.Customizer services,
+            List<ServerServiceDefinition> own,
+            RatisRoles roles)
             throws SSLException {
         Parameters parameters = new Parameters();
         tls.ifPresent(files -> GrpcConfigKeys.TLS.setConf(
@@ -82,7 +87,7 @@ public final class GrpcWiring {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             context.ifPresent(builder::sslContext);
             if (types.contains(GrpcServices.Type.SERVER)) {
-                builder.addService(peers).intercept(roles);
+                builder.addServices(own).intercept(roles);
             }
             return services.customize(builder, types);
         });

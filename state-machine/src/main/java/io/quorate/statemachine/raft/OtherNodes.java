@@ -1,13 +1,18 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.raft.group.RatisConnections;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
+import io.quorate.statemachine.raft.replication.PromptAppenders;
+import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
+import io.quorate.statemachine.shard.peer.NodeWatch;
+import io.quorate.statemachine.shard.peer.PeerLinks;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -98,11 +103,6 @@ final class OtherNodes implements NodeWatch {
     @Override
     public boolean isGone(String address) {
         return calls.isGone(address);
-    }
-
-    /** Asks a node whether it goes on serving: false if it is about to stop, failed if it does not answer within a second. */
-    CompletableFuture<Boolean> stays(String address) {
-        return calls.stays(address);
     }
 
     private void reachedAgain(String address) {

@@ -1,8 +1,17 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.raft.storage.GroupLogs;
 import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.replica.EntryVerdicts;
+import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.GroupEvents;
+import io.quorate.statemachine.shard.apply.KeptLog;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.apply.SlotJournal;
+import io.quorate.statemachine.shard.batch.PendingBatch;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.write.ClusterClock;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
@@ -152,10 +161,11 @@ public final class QuorateStateMachine extends RatisStateMachineAdapter {
     public QuorateStateMachine(
             ShardDescriptor descriptor, Application application, StateStoreFactory stores, Path live, RaftSync sync) {
         super(
-                new AppliedState(descriptor, application, stores, live, EntryVerdicts.NONE, SlotJournal.NONE),
-                new ReplicaHealth(),
-                sync,
-                KeptLog.nothing());
+                new ReplicaDriver(
+                        new AppliedState(descriptor, application, stores, live, EntryVerdicts.NONE, SlotJournal.NONE),
+                        new ReplicaHealth(),
+                        KeptLog.nothing()),
+                sync);
         listen(new GroupEvents() {
             @Override
             public void committed(PendingBatch batch, List<AppendOutcome> outcomes, long term, long index) {

@@ -1,5 +1,9 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.group.LocalCalls;
+import io.quorate.statemachine.raft.group.RaftView;
+import io.quorate.statemachine.shard.lifecycle.ClosingGroups;
+import io.quorate.topology.ShardDescriptor;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -15,18 +19,11 @@ import org.apache.ratis.util.LifeCycle;
 
 /** Opens and closes Raft groups of this node's server. Blocking. */
 final class RatisGroups {
-    /** Whether this process may take part in anything. */
-    interface Admission {
-        /** @throws IOException if not; says why */
-        void check() throws IOException;
-    }
-
-    private final Admission admission;
     private final Supplier<RaftServer> server;
     private final LocalCalls calls;
 
-    RatisGroups(Admission admission, Supplier<RaftServer> server, LocalCalls calls) {
-        this.admission = admission;
+    RatisGroups(Supplier<RaftServer> server, LocalCalls calls) {
+
         this.server = server;
         this.calls = calls;
     }
@@ -36,27 +33,17 @@ final class RatisGroups {
      * the leader adds it.
      *
      * @param format true if there is nothing of it on disk
-     * @throws IOException also if this process may not take part, were it since the group was being opened: it is closed then
      */
-    void add(ShardFile file, boolean format) throws IOException {
-        admission.check();
-        RaftGroupId group = RaftGroupId.valueOf(file.descriptor().groupId());
-        RaftGroup members = file.founds()
+    void add(ShardDescriptor shard, boolean founds, boolean format) throws IOException {
+
+        RaftGroupId group = RaftGroupId.valueOf(shard.groupId());
+        RaftGroup members = founds
                 ? RaftGroup.valueOf(
-                        group,
-                        file.descriptor().peers().stream()
-                                .map(RaftView::toRaftPeer)
-                                .toList())
+                        group, shard.peers().stream().map(RaftView::toRaftPeer).toList())
                 : RaftGroup.valueOf(group);
         await(server.get()
                 .groupManagementAsync(GroupManagementRequest.newAdd(
                         calls.clientId(), server.get().getId(), calls.nextCallId(), members, format)));
-        try {
-            admission.check();
-        } catch (IOException refused) {
-            remove(file.descriptor().groupId());
-            throw refused;
-        }
     }
 
     /**

@@ -1,8 +1,19 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.raft.election.Candidacy;
+import io.quorate.statemachine.raft.election.LeadershipTransfer;
+import io.quorate.statemachine.raft.group.LocalCalls;
+import io.quorate.statemachine.raft.group.MembershipFailures;
+import io.quorate.statemachine.raft.group.RaftView;
+import io.quorate.statemachine.raft.group.RatisNode;
+import io.quorate.statemachine.raft.replication.RaftContext;
+import io.quorate.statemachine.raft.replication.Senders;
+import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.MembershipException.Fate;
@@ -47,7 +58,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
 
     private static final String CHANGE = "change of members";
 
-    private final ShardContext shard;
+    private final RaftContext shard;
     private final Supplier<RaftServer> server;
     private final RaftGroupId group;
     private final RaftView view;
@@ -58,8 +69,8 @@ final class RatisMembership implements Membership, Candidacy.Elections {
     /** From before the first step of a promotion until after the second: between the two Ratis knows of no change. */
     private final AtomicBoolean promoting = new AtomicBoolean();
 
-    RatisMembership(ShardContext shard, RaftBatcher batcher, Executor after) {
-        NodeContext node = shard.node();
+    RatisMembership(RaftContext shard, GroupListener listener, Executor after) {
+        RatisNode node = shard.node();
         this.shard = shard;
         this.server = node.server();
         this.group = shard.group();
@@ -69,8 +80,14 @@ final class RatisMembership implements Membership, Candidacy.Elections {
         this.after = after;
         Function<Peer, CompletableFuture<PeerCalls.Running>> runs =
                 heir -> node.peers().runs(heir, group.getUuid()).whenComplete((answer, e) -> senders.hurry());
-        this.transfer =
-                new LeadershipTransfer(view, batcher, runs, node.settings().startPatience(), this::ask, after);
+        this.transfer = new LeadershipTransfer(
+                view,
+                listener::pauseProposals,
+                listener::resumeProposals,
+                runs,
+                node.startPatience(),
+                this::ask,
+                after);
     }
 
     @Override
@@ -388,7 +405,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
         return reply.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handleAsync((answer, failure) -> failure != null ? failure : answer.getException(), after)
                 .thenCompose(failure -> {
-                    if (MembershipFailures.unwrapped(failure) instanceof LeaderSteppingDownException) {
+                    if (Completions.cause(failure) instanceof LeaderSteppingDownException) {
                         refusedAsSteppingDown();
                     }
                     return failure == null

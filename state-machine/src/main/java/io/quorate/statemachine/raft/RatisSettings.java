@@ -1,5 +1,7 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.replication.PromptAppenders;
+import io.quorate.statemachine.shard.batch.WriteLimits;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,9 +40,9 @@ public record RatisSettings(
         Duration sendDelay) {
     /**
      * Room in a Raft entry around the records of a batch: our header ({@link io.quorate.wal.log.EntryBatch#HEADER_BYTES}), Ratis'
-     * own fields, the frame in its log, and {@link BatchLimits#SHIPPING_BYTES}. Ratis deposes a leader for one byte too few.
+     * own fields, the frame in its log, and {@link WriteLimits#SHIPPING_BYTES}. Ratis deposes a leader for one byte too few.
      */
-    static final int ENTRY_OVERHEAD_BYTES = 1024 + BatchLimits.SHIPPING_BYTES;
+    static final int ENTRY_OVERHEAD_BYTES = 1024 + WriteLimits.SHIPPING_BYTES;
 
     private static final Duration SEND_DELAY = Duration.ofMillis(10);
 
@@ -157,11 +159,6 @@ public record RatisSettings(
                 delay);
     }
 
-    /** For one shard. */
-    KeptLog kept() {
-        return new KeptLog(keptEntries, keptBytes);
-    }
-
     /**
      * How long a leader leaves a follower alone after an error. Where the stream to it broke, Ratis' appender spins from then until the
      * next heartbeat is due, a quarter of the election timeout after the last ({@code GrpcLogAppender.shouldSendAppendEntries}), for
@@ -172,7 +169,7 @@ public record RatisSettings(
         return Math.max(10, heartbeatMillis - 40) + "ms,10, " + Math.max(100, heartbeatMillis) + "ms,1000000";
     }
 
-    RaftProperties toProperties(Path storage) {
+    public RaftProperties toProperties(Path storage) {
         RaftProperties p = new RaftProperties() {
             /** Ratis would split the path at commas and substitute variables in it. */
             @Override

@@ -1,21 +1,26 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.storage.GroupDurability;
+import io.quorate.statemachine.raft.storage.RatisCheckpoints;
 import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.raft.sync.RatisThreads;
 import io.quorate.statemachine.raft.sync.RequiredSettings;
 import io.quorate.statemachine.raft.sync.SyncFailedException;
-import io.quorate.statemachine.replica.ApplyFailedException;
-import io.quorate.statemachine.replica.EntryHeldException;
+import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.GroupEvents;
+import io.quorate.statemachine.shard.apply.KeptLog;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.store.Position;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.log.AppendOutcome;
-import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -39,42 +44,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Thin: turns Ratis' calls into batches for the {@link AppliedState} and its answers into outcomes for those who wait.
+ * Thin: turns Ratis' calls into those of the {@link ReplicaDriver}, and adds the fsyncs that Ratis leaves out.
  *
- * <p>Threads: Ratis' updater thread of the group applies, checkpoints' publication and reloads; any thread reads. An exception or
- * error in apply parks the replica at that entry: nothing is thrown into Ratis (which would close the division), nothing further is
- * applied, waiting clients end by their deadlines, health says where and why. That goes for an {@link OutOfMemoryError}, too: how far
- * the application came is not known then, but nothing of it was written; a process that should rather end at one says so to its JVM
- * ({@code -XX:+ExitOnOutOfMemoryError}).
- *
- * <p>A parked replica goes on at a restart, which tries the entry again, or once it has received a snapshot beyond it.
+ * <p>Threads: Ratis' updater thread of the group applies, publishes checkpoints and reloads; any thread reads. Nothing that the
+ * application throws reaches Ratis, which would close the division. While the replica is parked, the updater thread waits here.
  */
 class RatisStateMachineAdapter extends BaseStateMachine {
     private static final Logger log = LoggerFactory.getLogger(RatisStateMachineAdapter.class);
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
+    private final ReplicaDriver driver;
     private final AppliedState state;
     private final ReplicaHealth health;
     private final RaftSync sync;
-    private final KeptLog kept;
-    private GroupEvents listener;
+    private final RatisCheckpoints checkpoints;
     private GroupDurability durability;
-    private GatheredEntries gathered;
 
-    RatisStateMachineAdapter(AppliedState state, ReplicaHealth health, RaftSync sync, KeptLog kept) {
-        this.state = state;
-        this.health = health;
+    RatisStateMachineAdapter(ReplicaDriver driver, RaftSync sync) {
+        this.driver = driver;
+        this.state = driver.state();
+        this.health = driver.health();
         this.sync = sync;
-        this.kept = kept;
+        this.checkpoints = new RatisCheckpoints(state.checkpoints());
     }
 
     /** Sets who hears of events; before Ratis sees this machine. */
     void listen(GroupEvents events) {
-        listener = events;
-    }
-
-    GroupEvents events() {
-        return listener;
+        driver.listen(events);
     }
 
     @Override
@@ -84,35 +80,20 @@ class RatisStateMachineAdapter extends BaseStateMachine {
         try {
             RequiredSettings.check(server.getProperties());
             durability = new GroupDurability(sync, server, groupId, storage);
-            gathered = new GatheredEntries(
-                    state, kept, durability, listener, this::setLastAppliedTermIndex, System::nanoTime);
-            state.wasAppliedBefore(durability.appliedBefore());
-            state.journal().letGoWhen(() -> health.isClosing() || durability.isClosing());
-            state.checkpoints().init(storage);
-            openState(() -> false);
+            checkpoints.init(storage);
+            driver.runAs(String.valueOf(getId()));
+            driver.open(durability, at -> setLastAppliedTermIndex(TermIndex.valueOf(at.term(), at.index())));
         } catch (IOException | RuntimeException e) {
             close(); // Ratis closes neither the machine nor the storage of a group that it could not open
             storage.close();
             throw e;
         }
-        isParkedAsUnusable();
         getLifeCycle().transition(LifeCycle.State.RUNNING);
-    }
-
-    private boolean openState(BooleanSupplier letGo) throws IOException {
-        Optional<Position> opened = state.open(letGo);
-        opened.ifPresent(at -> {
-            gathered.clear();
-            kept.opened(at.index());
-            setLastAppliedTermIndex(TermIndex.valueOf(at.term(), at.index()));
-            log.info("[{}] opened at lsn {} index {}", name(), at.lsn(), at.index());
-        });
-        return opened.isPresent();
     }
 
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
-        if (!(request.getMessage() instanceof PendingBatch batch)) {
+        if (!(request.getMessage() instanceof RatisProposal batch)) {
             throw new StateMachineException(
                     "shard " + descriptor().shard() + " takes appends through Quorate's own service only", null, false);
         }
@@ -125,7 +106,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws StateMachineException {
-        if (transaction.getStateMachineContext() instanceof PendingBatch batch && !batch.markHandedOver(transaction)) {
+        if (transaction.getStateMachineContext() instanceof RatisProposal batch && !batch.handOver(transaction)) {
             throw new StateMachineException(
                     "a batch of shard " + descriptor().shard() + " was rejected before it came here", null, false);
         }
@@ -139,56 +120,34 @@ class RatisStateMachineAdapter extends BaseStateMachine {
             return DONE;
         }
         if (health.isParked()) {
-            commitGathered();
+            driver.flush();
         }
         if (health.awaitUnparked(() -> isSuperseded(entry.getIndex()) || durability.isClosing())) {
             return DONE; // nothing is applied any more, or a snapshot covers it; nobody is answered from here
         }
-        try {
-            return reply(gathered.apply(transaction, answersEach()));
-        } catch (RuntimeException | IOException | Error e) {
-            park(entry.getIndex(), e);
-            return DONE;
-        }
+        return driver.applyBatch(chosen(transaction), answersEach())
+                .map(this::reply)
+                .orElse(DONE);
+    }
+
+    private static ChosenEntry chosen(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        return transaction.getStateMachineContext() instanceof RatisProposal own
+                ? new ChosenEntry(
+                        entry.getTerm(), entry.getIndex(), own.proposal().payload(), Optional.of(own.proposal()))
+                : chosen(entry);
+    }
+
+    static ChosenEntry chosen(LogEntryProto entry) {
+        Bytes payload = entry.hasStateMachineLogEntry()
+                ? Bytes.wrap(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())
+                : Bytes.EMPTY;
+        return new ChosenEntry(entry.getTerm(), entry.getIndex(), payload);
     }
 
     /** True if {@link #reply} is an entry's answer, and Ratis tells readers of it. */
     boolean answersEach() {
         return false;
-    }
-
-    /** No further batch follows at once. */
-    private void commitGathered() {
-        try {
-            gathered.commit();
-        } catch (RuntimeException | IOException | Error e) {
-            park(state.position().index(), e);
-        }
-    }
-
-    private void park(long latest, Throwable cause) {
-        long index = gathered.failedAt(latest);
-        try {
-            gathered.answerCommitted();
-        } catch (RuntimeException | IOException | Error e) {
-            log.error("[{}] what was applied before entry {} cannot be answered", name(), index, e);
-        }
-        Lsn stored = state.stored().lsn();
-        health.park(stored, index, cause);
-        log.error("[{}] parked: cannot apply entry {} behind lsn {}; others go on", name(), index, stored, cause);
-        if (cause instanceof ApplyFailedException || cause instanceof EntryHeldException) {
-            noteParked();
-        }
-        listener.parked();
-    }
-
-    /** That it stopped at this entry and not behind it is what an operator's question about the entry rests on, also after a power loss. */
-    private void noteParked() {
-        try {
-            durability.parked(state.position().index());
-        } catch (IOException e) {
-            log.warn("[{}] cannot note where it parked: after a boot the entry cannot be skipped", name(), e);
-        }
     }
 
     /**
@@ -220,22 +179,19 @@ class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
-        commitGathered();
-        if (index > state.position().index() && !health.isParked()) {
-            state.skip(term, index);
-            setLastAppliedTermIndex(TermIndex.valueOf(term, index));
-            state.publish();
-        }
+        driver.pass(term, index);
     }
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         if (RatisThreads.isApplying()) { // and not taking a snapshot
-            commitGathered(); // nobody waits for what is synced now
+            driver.flush(); // nobody waits for what is synced now
         }
         Optional<SyncFailedException> failure = durability.group().configurationWritten(index);
         if (failure.isPresent() && !health.isParked()) {
-            park(index, failure.get()); // or the log could be cut behind it, the only place that has the configuration
+            driver.halt(
+                    index,
+                    failure.get()); // or the log could be cut behind it, the only place that has the configuration
         }
         int voters = configuration.getPeersCount();
         int observers = configuration.getListenersCount();
@@ -246,31 +202,21 @@ class RatisStateMachineAdapter extends BaseStateMachine {
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId newLeader) {
         log.info("[{}] leader is now {}", name(), newLeader);
         durability.group().leaderChanged(member.getPeerId(), newLeader);
-        if (!member.getPeerId().equals(newLeader)) {
-            listener.leaderLost();
-        }
-        if (health.isParked()) {
-            // since its start, perhaps: then nobody has heard of it, and it would lead without ever being ready
-            listener.parked();
+        if (member.getPeerId().equals(newLeader)) {
+            driver.abdicateIfHalted();
+        } else {
+            driver.leaderLost();
         }
     }
 
     @Override
     public void notifyLeaderReady() {
-        commitGathered();
-        if (health.isParked()) {
-            listener.parked();
-        } else {
-            listener.leaderReady();
-        }
+        driver.leaderReady();
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
-        if (health.logFailed(cause)) {
-            log.error("[{}] the Raft log cannot be written any more", name(), cause);
-            listener.parked();
-        }
+        driver.logFailed(cause);
     }
 
     @Override
@@ -280,11 +226,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
 
     /** Called by any thread; the state goes on meanwhile. Returns the LSN and index that are durable afterwards. */
     Position checkpoint() throws IOException {
-        Position position = state.checkpoint(() -> getLifeCycleState() == LifeCycle.State.RUNNING);
-        if (position.index() >= 0) {
-            log.info("[{}] checkpoint at lsn {} index {}", name(), position.lsn(), position.index());
-        }
-        return position;
+        return driver.checkpoint();
     }
 
     /**
@@ -293,18 +235,16 @@ class RatisStateMachineAdapter extends BaseStateMachine {
      */
     @Override
     public long takeSnapshot() throws IOException {
-        commitGathered(); // Ratis may take its time before it goes on
-        state.checkpoints().reload();
-        SnapshotInfo checkpoint = state.checkpoints().getLatestSnapshot();
-        if (checkpoint == null) {
+        driver.flush(); // Ratis may take its time before it goes on
+        checkpoints.reload();
+        if (checkpoints.getLatestSnapshot() == null) {
             return RaftLog.INVALID_LOG_INDEX;
         }
         long slowest = getServer().join().getDivision(getGroupId()).getCommitInfos().stream()
                 .mapToLong(CommitInfoProto::getCommitIndex)
                 .min()
                 .orElse(RaftLog.INVALID_LOG_INDEX);
-        long durable = checkpoint.getTermIndex().getIndex();
-        return kept.purgeable(durable, slowest, state.checkpoints().sent());
+        return driver.purgeable(slowest);
     }
 
     /** Of the group; empty before it is opened. */
@@ -330,7 +270,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public StateMachineStorage getStateMachineStorage() {
-        return state.checkpoints();
+        return checkpoints;
     }
 
     /** A snapshot was received and is about to take the place of the checkpoints. */
@@ -342,7 +282,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
             throw new UncheckedIOException("a received snapshot cannot be made durable", e);
         }
         durability.log().snapshotReceived();
-        state.betweenCheckpoints(() -> {
+        driver.beginInstall(() -> {
             // their directory is about to be replaced; it is paused already where an earlier installation broke off
             if (getLifeCycleState() != LifeCycle.State.PAUSED) {
                 getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -353,42 +293,12 @@ class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        state.checkpoints().reload();
-        boolean opened = openState(() -> health.isClosing() || durability.isClosing());
-        durability.log().snapshotInstalled();
-        boolean unusable = opened ? isParkedAsUnusable() : isParkedAsClosing();
-        getLifeCycle().transition(LifeCycle.State.STARTING);
-        getLifeCycle().transition(LifeCycle.State.RUNNING);
-        if (unusable) {
-            listener.parked();
-        } else if (health.unpark()) {
-            log.info("[{}] healed by a snapshot: applies again", name());
-            listener.healed();
-        }
-    }
-
-    /** Where the state cannot be used, nothing is read or applied any more, and the replica does not lead. */
-    void parkIfUnusable() {
-        if (isParkedAsUnusable()) {
-            listener.parked();
-        }
-    }
-
-    /** Nothing is applied behind a snapshot that was not opened; a restart opens it. Throwing would make Ratis' updater spin. */
-    private boolean isParkedAsClosing() {
-        Position at = state.position();
-        health.park(
-                at.lsn(), at.index() + 1, new IOException("it closes while a query reads what a snapshot replaces"));
-        return true;
-    }
-
-    private boolean isParkedAsUnusable() {
-        Optional<RuntimeException> unusable = state.unusable();
-        unusable.ifPresent(e -> {
-            health.park(state.position().lsn(), state.position().index() + 1, e);
-            log.error("[{}] parked: {}", name(), e.getMessage());
+        checkpoints.reload();
+        driver.finishInstall(() -> {
+            durability.log().snapshotInstalled();
+            getLifeCycle().transition(LifeCycle.State.STARTING);
+            getLifeCycle().transition(LifeCycle.State.RUNNING);
         });
-        return unusable.isPresent();
     }
 
     /** Also where Ratis' updater or log closes the division, which it tells nobody otherwise. */
@@ -396,7 +306,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
     public void close() throws IOException {
         health.divisionClosed();
         if (durability != null) {
-            durability.close(this::commitGathered);
+            durability.close(driver::flush);
         }
         state.close();
     }

@@ -4,10 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.raft.group.TestGroup;
 import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.KeptLog;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.apply.SlotJournal;
+import io.quorate.statemachine.shard.batch.PendingAppend;
+import io.quorate.statemachine.shard.batch.PendingBatch;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
@@ -68,7 +76,7 @@ class PendingBatchTest {
                 EntryVerdicts.NONE,
                 SlotJournal.NONE);
         return new RatisStateMachineAdapter(
-                state, new ReplicaHealth(), new RaftSync((group, failure) -> {}), KeptLog.nothing());
+                new ReplicaDriver(state, new ReplicaHealth(), KeptLog.nothing()), new RaftSync((group, failure) -> {}));
     }
 
     private TransactionContext transaction(RatisStateMachineAdapter machine) throws IOException {
@@ -77,7 +85,7 @@ class PendingBatchTest {
                 .setServerId(RaftPeerId.valueOf("a"))
                 .setGroupId(RaftGroupId.randomId())
                 .setCallId(1)
-                .setMessage(batch)
+                .setMessage(new RatisProposal(batch))
                 .setType(RaftClientRequest.writeRequestType())
                 .build());
     }
@@ -92,7 +100,7 @@ class PendingBatchTest {
                 .isInstanceOfSatisfying(
                         StateMachineException.class,
                         refusal -> assertThat(refusal.leaderShouldStepDown()).isFalse());
-        assertThat(batch.isHandedOver()).isFalse();
+        assertThat(batch.tryHandOver()).isFalse();
     }
 
     @Test

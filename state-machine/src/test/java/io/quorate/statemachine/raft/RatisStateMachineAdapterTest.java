@@ -5,10 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.raft.group.TestGroup;
 import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.GroupEvents;
+import io.quorate.statemachine.shard.apply.KeptLog;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.apply.SlotJournal;
+import io.quorate.statemachine.shard.batch.PendingBatch;
+import io.quorate.statemachine.shard.health.HaltedEntry;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.topology.Generation;
 import io.quorate.wal.log.AppendOutcome;
@@ -112,7 +121,7 @@ class RatisStateMachineAdapterTest {
                 EntryVerdicts.NONE,
                 SlotJournal.NONE);
         RaftSync sync = new RaftSync(path -> atSync.run(), (group, failure) -> {});
-        machine = new RatisStateMachineAdapter(state, health, sync, KeptLog.nothing());
+        machine = new RatisStateMachineAdapter(new ReplicaDriver(state, health, KeptLog.nothing()), sync);
         machine.listen(new Heard());
         RaftStorage storage = RaftStorage.newBuilder()
                 .setDirectory(directory.resolve("raft").toFile())
@@ -295,7 +304,7 @@ class RatisStateMachineAdapterTest {
         gather(1);
         gather(2);
         apply(3);
-        ParkedEntry parked = health.poison().orElseThrow();
+        HaltedEntry parked = health.poison().orElseThrow();
         assertThat(parked.lsn()).isEqualTo(new Lsn(2));
         assertThat(parked.index()).isEqualTo(2);
         assertThat(health.problem().orElseThrow()).contains("entry at index 2, behind lsn 1");

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.group.TestGroup;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
@@ -18,8 +19,8 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /** Entries of one shard as Ratis brings them to be applied, in term 1. */
-final class TestEntries {
-    static final ShardDescriptor SHARD = new ShardDescriptor(
+public final class TestEntries {
+    public static final ShardDescriptor SHARD = new ShardDescriptor(
             new ClusterId(UUID.randomUUID()),
             new ShardId("s1"),
             Generation.FIRST,
@@ -27,12 +28,12 @@ final class TestEntries {
             List.of(TestGroup.peer("a")));
 
     /** That every batch carries. */
-    static final long CLUSTER_TIME = 7;
+    public static final long CLUSTER_TIME = 7;
 
     private TestEntries() {}
 
     /** Of one record. */
-    static EntryBatch batch(Generation generation, int bytes) {
+    public static EntryBatch batch(Generation generation, int bytes) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.wrap(new byte[bytes]));
         return new EntryBatch(SHARD.cluster(), generation, CLUSTER_TIME, List.of(record));
     }

@@ -25,7 +25,8 @@ public interface ConsensusEngine extends Closeable {
     void open(ShardDescriptor shard, Start start) throws IOException;
 
     /**
-     * Closes a group and then its listener, and keeps its data. Does nothing if the group is not open.
+     * Closes a group and then its listener, and keeps its data. Does nothing if the group is not open. Unlike the other
+     * calls, it may come from several threads at once.
      *
      * @throws IOException if the group does not close in time, because its disk or its application hangs
      */

@@ -48,6 +48,11 @@ public interface ConsensusGroup {
 
     LogProgress progress();
 
+    /** Returns the highest commit index that a leader has announced, for display. It may be far ahead of this replica's log. */
+    default long announcedCommit() {
+        return progress().committed();
+    }
+
     /** Returns what is wrong with this replica's log, in words for an operator. */
     default Optional<String> problem() {
         return Optional.empty();

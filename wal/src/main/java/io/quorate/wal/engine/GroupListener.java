@@ -16,8 +16,10 @@ public interface GroupListener extends Closeable {
     /**
      * Opens the newest checkpoint, or an empty state. Delivery continues after the checkpoint. A restored shard begins with the same
      * checkpoint on all members and an empty log; its leaders must use higher epochs than that checkpoint's.
+     *
+     * @param logEnd the last index in this replica's log, which bounds what it can have applied before; -1 if the log is empty
      */
-    Optional<StateCheckpoint> restore() throws IOException;
+    Optional<StateCheckpoint> restore(long logEnd) throws IOException;
 
     /**
      * Applies the next committed entry. Every replica gets the same entries with the same epochs, and epochs never fall. The engine

@@ -3,7 +3,7 @@ package io.quorate.cli.command.support;
 import static io.quorate.wal.log.LogStatus.MAX_LAG_ENTRIES;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.statemachine.raft.TransferBackoff;
+import io.quorate.statemachine.shard.health.TransferBackoff;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.quorate.statemachine.cluster.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.raft.TransferBackoff;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.health.TransferBackoff;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.quorum.VoterSets;

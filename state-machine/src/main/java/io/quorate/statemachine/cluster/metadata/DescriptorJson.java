@@ -43,7 +43,7 @@ public final class DescriptorJson {
     /**
      * Arguments of {@code shard.open}.
      *
-     * @param found true only while the shard is being created; see {@link io.quorate.statemachine.raft.RatisShardHost#found}
+     * @param found true only while the shard is being created; see {@link io.quorate.statemachine.shard.lifecycle.ShardHost#found}
      */
     public static ObjectNode opening(ShardDescriptor descriptor, boolean found) {
         return write(descriptor).put("found", found);

@@ -2,7 +2,7 @@ package io.quorate.statemachine.cluster.metadata;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.raft.EntryMark;
+import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -107,11 +107,11 @@ public record SkipRecord(
 
     /** Arguments of {@code entry.hold} and {@code entry.settle}. */
     public ObjectNode call() {
-        EntryMark.State mark =
+        SkipMark.State mark =
                 switch (state) {
-                    case PROPOSED -> EntryMark.State.HELD;
-                    case DECIDED -> EntryMark.State.SKIPPED;
-                    case WITHDRAWN -> EntryMark.State.RELEASED;
+                    case PROPOSED -> SkipMark.State.HELD;
+                    case DECIDED -> SkipMark.State.SKIPPED;
+                    case WITHDRAWN -> SkipMark.State.RELEASED;
                 };
         return DescriptorJson.object()
                 .put("group", group().toString())
@@ -121,11 +121,11 @@ public record SkipRecord(
                 .put("checksum", checksum);
     }
 
-    public static EntryMark readMark(JsonNode call) {
-        return DescriptorJson.parse(() -> new EntryMark(
+    public static SkipMark readMark(JsonNode call) {
+        return DescriptorJson.parse(() -> new SkipMark(
                 new Lsn(call.path("lsn").asLong()),
                 call.path("attempt").asInt(),
-                EntryMark.State.valueOf(DescriptorJson.text(call, "state")),
+                SkipMark.State.valueOf(DescriptorJson.text(call, "state")),
                 call.path("checksum").asInt()));
     }
 

@@ -6,11 +6,11 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.raft.EntryMark;
-import io.quorate.statemachine.raft.ParkedEntry;
-import io.quorate.statemachine.raft.RatisShardHost;
-import io.quorate.statemachine.raft.SkipRefusedException;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.apply.SkipMark;
+import io.quorate.statemachine.shard.apply.SkipRefusedException;
+import io.quorate.statemachine.shard.health.HaltedEntry;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
@@ -49,11 +49,11 @@ final class EntryOperations {
     }
 
     /** {@code {group}}: answers with where the replica is parked, if it is, and promises nothing. */
-    static JsonNode look(RatisShardHost shards, JsonNode arguments) {
+    static JsonNode look(ShardHost shards, JsonNode arguments) {
         return write(shards.parkedEntry(group(arguments)));
     }
 
-    private static ObjectNode write(Optional<ParkedEntry> parked) {
+    private static ObjectNode write(Optional<HaltedEntry> parked) {
         ObjectNode answer = DescriptorJson.object();
         parked.ifPresent(entry -> answer.put("parkedLsn", entry.lsn().value())
                 .put("index", entry.index())
@@ -64,15 +64,15 @@ final class EntryOperations {
     }
 
     /** {@code {group, lsn, attempt}}; answers with where the replica is parked, if it is, and with its members. */
-    static JsonNode hold(RatisShardHost shards, JsonNode arguments) {
-        EntryMark mark = SkipRecord.readMark(arguments);
+    static JsonNode hold(ShardHost shards, JsonNode arguments) {
+        SkipMark mark = SkipRecord.readMark(arguments);
         UUID group = group(arguments);
         return withMembers(write(run(() -> shards.holdEntry(group, mark.lsn(), mark.attempt()))), shards, group);
     }
 
     /** {@code {group, lsn, attempt, state, checksum}}; answers with the members of the replica's configuration. */
-    static JsonNode settle(RatisShardHost shards, JsonNode arguments) {
-        EntryMark mark = SkipRecord.readMark(arguments);
+    static JsonNode settle(ShardHost shards, JsonNode arguments) {
+        SkipMark mark = SkipRecord.readMark(arguments);
         UUID group = group(arguments);
         run(() -> {
             shards.settleEntry(group, mark);
@@ -81,7 +81,7 @@ final class EntryOperations {
         return withMembers(DescriptorJson.object().put("lsn", mark.lsn().value()), shards, group);
     }
 
-    private static ObjectNode withMembers(ObjectNode answer, RatisShardHost shards, UUID group) {
+    private static ObjectNode withMembers(ObjectNode answer, ShardHost shards, UUID group) {
         answer.putArray("peers");
         for (HostedShard shard : shards.all()) {
             if (shard.descriptor().groupId().equals(group)) {
@@ -99,17 +99,17 @@ final class EntryOperations {
      * @param told LSNs of the entries that it was told of
      * @throws AdminException {@code BEHIND} if it must be told first
      */
-    static void checkTold(RatisShardHost shards, UUID group, JsonNode told) {
+    static void checkTold(ShardHost shards, UUID group, JsonNode told) {
         Set<Long> known = new HashSet<>();
         told.forEach(lsn -> known.add(lsn.asLong()));
-        for (EntryMark mark : shards.entryMarks(group)) {
-            if (mark.state() == EntryMark.State.HELD) {
+        for (SkipMark mark : shards.entryMarks(group)) {
+            if (mark.state() == SkipMark.State.HELD) {
                 throw new AdminException(
                         "BEHIND",
                         "entry " + mark.lsn() + " is held until it is decided whether all replicas skip it; finish"
                                 + " 'quorate shards skip' first");
             }
-            if (mark.state() == EntryMark.State.SKIPPED
+            if (mark.state() == SkipMark.State.SKIPPED
                     && !known.contains(mark.lsn().value())) {
                 throw new AdminException(
                         "BEHIND", "the new member must be told first that entry " + mark.lsn() + " is skipped");

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.identity.NodeIdentity;
-import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import java.util.Optional;
 
@@ -19,7 +19,7 @@ public interface LocalNode {
     String DISMISSED = "DISMISSED";
 
     /** Its shards, once it is part of a cluster, and as long as it was not dismissed. */
-    Optional<RatisShardHost> host();
+    Optional<ShardHost> host();
 
     /** Why it serves nothing any more: its cluster removed it, or has another process with its identity. */
     Optional<String> dismissal();

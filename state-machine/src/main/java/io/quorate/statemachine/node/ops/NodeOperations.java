@@ -23,9 +23,9 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateStoreException;
@@ -211,7 +211,7 @@ public final class NodeOperations implements AdminHandler {
         return hello();
     }
 
-    private RatisShardHost shards() {
+    private ShardHost shards() {
         node.dismissal().ifPresent(why -> {
             throw new AdminException(LocalNode.DISMISSED, why);
         });
@@ -250,7 +250,7 @@ public final class NodeOperations implements AdminHandler {
     }
 
     /** A promise, or what was learned, is of one life of a disk. */
-    private RatisShardHost shardsOfMeant(JsonNode arguments) {
+    private ShardHost shardsOfMeant(JsonNode arguments) {
         checkMeant(arguments);
         return shards();
     }
@@ -288,7 +288,7 @@ public final class NodeOperations implements AdminHandler {
         boolean all = !arguments.has("shard");
         List<String> wanted = List.of(arguments.path("shard").asText(), MetadataShard.ID.value());
         Set<String> others = new TreeSet<>();
-        for (HostedShard shard : node.host().map(RatisShardHost::all).orElse(List.of())) {
+        for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
             ShardDescriptor descriptor = shard.descriptor();
             if (all || wanted.contains(descriptor.shard().value())) {
                 ObjectNode replica =

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.ArchiveReading;
 import io.quorate.statemachine.ship.ArchiveReading.Order;
 import io.quorate.statemachine.ship.ArchiveReading.Stage;
@@ -44,7 +44,7 @@ public final class PreloadOperations {
      * On a member, with {@code {place?, attempt, manifest, lsn, millis}}: what is shipped to this shard is applied from now on, and the member tries to
      * read the archive by itself, if that has a place, instead of an earlier attempt.
      */
-    JsonNode begin(RatisShardHost host, JsonNode arguments) {
+    JsonNode begin(ShardHost host, JsonNode arguments) {
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
         Optional<String> place = Optional.ofNullable(arguments.path("place").textValue());
         Order order = DescriptorJson.parse(() -> new Order(
@@ -86,7 +86,7 @@ public final class PreloadOperations {
     }
 
     /** On a member: makes that durable, and answers with its fingerprint. */
-    static JsonNode seal(RatisShardHost host, JsonNode arguments) {
+    static JsonNode seal(ShardHost host, JsonNode arguments) {
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
         try {
             return DescriptorJson.object()

@@ -13,10 +13,10 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeConfig;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.raft.EntryMark;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -74,7 +74,7 @@ class SkipReconcilerTest {
             JsonNode proposed = client.call(address, "skips.propose", question, PATIENCE);
             SkipRecord record = SkipRecord.read(proposed);
             client.call(address, "entry.hold", record.call(), PATIENCE);
-            assertThat(states(node, record)).containsExactly(EntryMark.State.HELD);
+            assertThat(states(node, record)).containsExactly(SkipMark.State.HELD);
             MetadataShard metadata = new MetadataShard(
                     node.host().orElseThrow().find(MetadataShard.ID).orElseThrow());
             long[] now = {0};
@@ -92,13 +92,13 @@ class SkipReconcilerTest {
             assertThat(SkipRecord.read(metadata.get(record.key()).orElseThrow()).state())
                     .isEqualTo(SkipRecord.State.WITHDRAWN);
             Awaitility.await("released").atMost(PATIENCE).untilAsserted(() -> assertThat(states(node, record))
-                    .containsExactly(EntryMark.State.RELEASED));
+                    .containsExactly(SkipMark.State.RELEASED));
         }
     }
 
-    private static List<EntryMark.State> states(QuorateNode node, SkipRecord record) {
-        return node.host().orElseThrow().entryMarks(record.group()).stream()
-                .map(EntryMark::state)
+    private static List<SkipMark.State> states(QuorateNode node, SkipRecord record) {
+        return node.host().orElseThrow().shards().entryMarks(record.group()).stream()
+                .map(SkipMark::state)
                 .toList();
     }
 }

@@ -14,8 +14,8 @@ import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ClusterId;
@@ -80,7 +80,7 @@ class NodeOperationsTest {
         }
 
         @Override
-        public Optional<RatisShardHost> host() {
+        public Optional<ShardHost> host() {
             return Optional.empty();
         }
 

@@ -1,0 +1,283 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.raft.compat.RatisGlobals;
+import io.quorate.statemachine.raft.compat.RatisRoles;
+import io.quorate.statemachine.raft.group.LocalCalls;
+import io.quorate.statemachine.raft.group.RatisConnections;
+import io.quorate.statemachine.raft.group.RatisNode;
+import io.quorate.statemachine.raft.heartbeat.HeartbeatReceiver;
+import io.quorate.statemachine.raft.scan.RaftLogScanner;
+import io.quorate.statemachine.raft.storage.PurgedSegments;
+import io.quorate.statemachine.raft.storage.RaftDirectory;
+import io.quorate.statemachine.raft.sync.MustReopenException;
+import io.quorate.statemachine.raft.sync.PeerMemory;
+import io.quorate.statemachine.raft.sync.RaftSync;
+import io.quorate.statemachine.raft.sync.SyncFailedException;
+import io.quorate.statemachine.raft.sync.VoteRecord;
+import io.quorate.statemachine.shard.lifecycle.ClosingGroups;
+import io.quorate.statemachine.shard.lifecycle.FirstState;
+import io.quorate.statemachine.shard.lifecycle.HostContext;
+import io.quorate.statemachine.shard.lifecycle.PastVotes;
+import io.quorate.statemachine.shard.lifecycle.PortEngine;
+import io.quorate.statemachine.shard.lifecycle.ShardFile;
+import io.quorate.statemachine.shard.peer.PeerMessage;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.util.ExitUtils;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One Ratis server with all Raft groups of a node. Its gRPC server is the node's port. */
+final class RatisEngine implements PortEngine, OtherNodes.Shards {
+    private static final Logger log = LoggerFactory.getLogger(RatisEngine.class);
+
+    private final HostConfig config;
+    private final Supplier<GrpcServices.Customizer> services;
+    private final HostContext host;
+    private final RaftDirectory directory;
+    private final LocalCalls calls = new LocalCalls();
+    private final RaftSync sync = new RaftSync(this::syncFailed);
+    private final RatisConnections connections = new RatisConnections(this::server);
+    private final RatisGroups groups = new RatisGroups(this::server, calls);
+    private final OtherNodes nodes;
+    private final RatisNode node;
+
+    /** Null until {@link #listen} has built it. */
+    private volatile RaftServer server;
+
+    RatisEngine(HostConfig config, Supplier<GrpcServices.Customizer> services, HostContext host) {
+        this.config = config;
+        this.services = services;
+        this.host = host;
+        RatisSettings settings = config.raft();
+        this.directory = new RaftDirectory(host.directory(), settings.appenderBytes());
+        this.nodes = new OtherNodes(config, host.peers(), connections, this, host.executors());
+        this.node = new RatisNode(
+                this::server,
+                sync,
+                calls,
+                host.peers(),
+                host.executors(),
+                nodes,
+                settings.sendDelay(),
+                settings.electionTimeoutMax(),
+                settings.startPatience());
+    }
+
+    private RaftServer server() {
+        return server;
+    }
+
+    @Override
+    public boolean holds(UUID group) {
+        return directory.holds(group);
+    }
+
+    @Override
+    public void inspect(UUID group) throws IOException {
+        directory.scan(group);
+        new PurgedSegments(directory.of(group)).free();
+    }
+
+    @Override
+    public void listen(List<ServerServiceDefinition> own) throws IOException {
+        Parameters parameters = GrpcWiring.parameters(config.tls(), services.get(), own, new RatisRoles(this::server));
+        sync.install(parameters);
+        nodes.share(parameters);
+        server = build(parameters);
+        try {
+            server.start();
+        } catch (ExitUtils.ExitException e) {
+            throw new IOException(
+                    "cannot listen at " + config.address() + ": " + e.getCause().getMessage(), e);
+        } catch (CompletionException e) {
+            throw new IOException("a shard cannot be opened: " + e.getCause(), e);
+        }
+        for (RaftGroupId group : server.getGroupIds()) {
+            if (host.file(group.getUuid()).state() == ShardFile.State.CREATING) {
+                directory.sync(group.getUuid());
+            }
+        }
+        nodes.start();
+        ScheduledExecutorService scheduler = host.executors().scheduler();
+        String name = "[" + config.self() + "] periodic work of Raft";
+        PeriodicWork.start(scheduler, name, this::tick, config.raft().tickMillis(), TimeUnit.MILLISECONDS);
+        PeriodicWork.start(scheduler, name, () -> all().forEach(RatisGroup::quietUpdater), 1, TimeUnit.SECONDS);
+    }
+
+    private RaftServer build(Parameters parameters) throws IOException {
+        RatisGlobals.initialize();
+        RaftProperties properties = config.raft().toProperties(directory.root());
+        int colon = config.address().lastIndexOf(':');
+        GrpcConfigKeys.Server.setHost(properties, config.address().substring(0, colon));
+        GrpcConfigKeys.Server.setPort(
+                properties, Integer.parseInt(config.address().substring(colon + 1)));
+        return RaftServer.newBuilder()
+                .setServerId(RaftPeerId.valueOf(config.self().toString()))
+                .setOption(RaftStorage.StartupOption.RECOVER)
+                .setProperties(properties)
+                .setParameters(parameters)
+                .setStateMachineRegistry(this::stateMachine)
+                .build();
+    }
+
+    /** Ratis asks for the state machine of each group that it opens. */
+    private StateMachine stateMachine(RaftGroupId id) {
+        host.file(id.getUuid()).memory().ifPresent(votes -> sync.remember(id, toMemory(votes)));
+        return host.attach(id.getUuid(), driver -> new RatisGroup(driver, node, host))
+                .machine();
+    }
+
+    private Optional<RatisGroup> find(UUID group) {
+        return host.group(group).filter(RatisGroup.class::isInstance).map(RatisGroup.class::cast);
+    }
+
+    private Stream<RatisGroup> all() {
+        return host.groups().filter(RatisGroup.class::isInstance).map(RatisGroup.class::cast);
+    }
+
+    private void tick() {
+        long now = System.nanoTime();
+        all().forEach(group -> group.tick(now));
+    }
+
+    @Override
+    public void open(ShardDescriptor shard, Start start) throws IOException {
+        UUID group = shard.groupId();
+        boolean creating = host.file(group).state() == ShardFile.State.CREATING;
+        FirstState first = host.firstState(group);
+        if (holds(group)) {
+            directory.scan(group);
+        } else if (first.fingerprint().isPresent()) {
+            RaftLogScanner.format(first.directory(), FirstState.TERM);
+            first.moveTo(directory.of(group));
+        }
+        Optional<RatisGroup> before = find(group);
+        try {
+            groups.add(shard, start == Start.BOOTSTRAP, !holds(group));
+        } catch (IOException | RuntimeException e) {
+            find(group).filter(made -> !before.equals(Optional.of(made))).ifPresent(made -> closeAfter(made, e));
+            throw e;
+        }
+        if (creating) {
+            syncOrClose(group);
+        }
+    }
+
+    private void syncOrClose(UUID group) throws IOException {
+        try {
+            directory.sync(group);
+        } catch (IOException e) {
+            groups.remove(group);
+            throw e;
+        }
+    }
+
+    /** Ratis does not close the state machine of a group that it could not open. */
+    private static void closeAfter(RatisGroup unopened, Exception failure) {
+        try {
+            unopened.machine().close();
+        } catch (IOException | RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    @Override
+    public boolean isUnconfigured(UUID group) throws IOException {
+        return groups.isUnconfigured(group);
+    }
+
+    @Override
+    public void close(UUID group) throws IOException {
+        groups.remove(group);
+    }
+
+    @Override
+    public PastVotes votes(UUID group, Optional<PastVotes> earlier) {
+        PeerMemory now = directory.memoryOf(group);
+        PeerMemory all = earlier.map(RatisEngine::toMemory).map(now::and).orElse(now);
+        return new PastVotes(all.vote().term(), all.vote().votedFor(), all.lastTerm(), all.lastIndex());
+    }
+
+    private static PeerMemory toMemory(PastVotes votes) {
+        return new PeerMemory(new VoteRecord(votes.term(), votes.votedFor()), votes.lastTerm(), votes.lastIndex());
+    }
+
+    @Override
+    public void delete(UUID group) throws IOException {
+        directory.delete(group);
+    }
+
+    @Override
+    public long[] answer(PeerMessage.Call call) {
+        return find(call.group())
+                .orElseThrow(() -> new ReadUnavailableException(
+                        RejectReason.WRONG_IDENTITY, "no Raft group " + call.group() + " here"))
+                .answer(call);
+    }
+
+    @Override
+    public byte[] heartbeat(byte[] message) {
+        return new HeartbeatReceiver(config.cluster(), this::server).take(message);
+    }
+
+    @Override
+    public Set<Peer> otherPeers() {
+        return host.otherPeers();
+    }
+
+    /** Groups that the node led need not wait until they miss its heartbeats. */
+    @Override
+    public void nodeGone(String address) {
+        all().forEach(group -> group.nodeGone(address));
+    }
+
+    private void syncFailed(RaftGroupId group, SyncFailedException failure) {
+        find(group.getUuid()).ifPresent(open -> open.syncFailed(failure));
+        if (failure instanceof MustReopenException) {
+            host.reopen(group.getUuid());
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (server == null) {
+            return;
+        }
+        Set<Peer> others = host.otherPeers();
+        List<Runnable> closings =
+                all().map(group -> (Runnable) group::closeDivision).toList();
+        try {
+            ClosingGroups.await(
+                    ClosingGroups.begin(closings)::isDone, ClosingGroups.PATIENCE, "some group of " + config.self());
+        } catch (IOException e) {
+            log.warn("[{}] not all groups could be closed; they are with the server", config.self(), e);
+        }
+        // A leader that gave up while it was sending leaves streams open, and Ratis would wait three seconds for each.
+        others.forEach(peer -> connections.renew(peer.id()));
+        server.close();
+    }
+}

@@ -1,0 +1,347 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.statemachine.raft.compat.UpdaterSignal;
+import io.quorate.statemachine.raft.election.Campaign;
+import io.quorate.statemachine.raft.election.Candidacy;
+import io.quorate.statemachine.raft.election.Succession;
+import io.quorate.statemachine.raft.election.WitnessLeader;
+import io.quorate.statemachine.raft.group.RaftView;
+import io.quorate.statemachine.raft.group.RatisNode;
+import io.quorate.statemachine.raft.group.ReadProbe;
+import io.quorate.statemachine.raft.replication.RaftContext;
+import io.quorate.statemachine.raft.replication.Senders;
+import io.quorate.statemachine.raft.replication.UnreadableLog;
+import io.quorate.statemachine.raft.storage.PurgedSegments;
+import io.quorate.statemachine.raft.sync.MustReopenException;
+import io.quorate.statemachine.raft.sync.RaftSync;
+import io.quorate.statemachine.raft.sync.SyncFailedException;
+import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.lifecycle.HostContext;
+import io.quorate.statemachine.shard.peer.PeerCalls;
+import io.quorate.statemachine.shard.peer.PeerMessage;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ChosenEntry;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.GroupVoters;
+import io.quorate.wal.engine.LogProgress;
+import io.quorate.wal.engine.Proposal;
+import io.quorate.wal.log.Membership;
+import io.quorate.wal.log.RejectReason;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
+import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/** One Ratis division as a {@link ConsensusGroup}, from one opening until it closes. Thread-safe. */
+final class RatisGroup implements ConsensusGroup {
+    /** The time from Ratis' decision to purge until its log thread has done so. */
+    private static final long PURGE_SECONDS = 1;
+
+    private final RaftContext context;
+    private final RatisNode node;
+    private final RaftGroupId id;
+    private final RaftView view;
+    private final Machine machine;
+    private final ReadProbe probe;
+    private final RatisMembership membership;
+    private final Candidacy candidacy;
+    private final Campaign campaign;
+    private final Succession succession;
+    private final WitnessLeader witness;
+
+    /** The state machine of a hosted shard. */
+    private final class Machine extends RatisStateMachineAdapter implements RaftContext.Source {
+        Machine(ReplicaDriver driver, RaftSync sync) {
+            super(driver, sync);
+        }
+
+        @Override
+        public RaftContext context() {
+            return context;
+        }
+
+        @Override
+        public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId newLeader) {
+            super.notifyLeaderChanged(member, newLeader);
+            if (!member.getPeerId().equals(newLeader)) {
+                view.leader().map(Peer::address).ifPresent(node.nodes()::watch);
+            }
+        }
+    }
+
+    RatisGroup(ReplicaDriver driver, RatisNode node, HostContext host) {
+        ShardDescriptor shard = driver.state().descriptor();
+        UUID group = shard.groupId();
+        this.node = node;
+        this.id = RaftGroupId.valueOf(group);
+        this.machine = new Machine(driver, node.sync());
+        this.view = new RaftView(node.server(), id, () -> machine.durability()
+                .map(log -> log.log().truncations())
+                .orElse(-1L));
+        Senders senders = new Senders(node.sendDelay(), new UnreadableLog(view, () -> host.checkpoint(group)));
+        this.context = new RaftContext(view, driver.state(), driver.health(), senders, node);
+        this.probe = new ReadProbe(view, group, node.peers());
+        this.campaign = new Campaign(context);
+        this.succession =
+                new Succession(view, group, node.peers(), node.executors(), node.nodes()::isGone, campaign::against);
+        Executor workers = node.executors().workers();
+        Duration election = node.electionTimeoutMax();
+        this.membership = new RatisMembership(context, driver, workers);
+        this.candidacy = new Candidacy(
+                shard.shard(),
+                membership,
+                () -> senders.handOn(System.nanoTime() + election.toNanos(), workers),
+                workers,
+                CompletableFuture.delayedExecutor(election.toMillis(), TimeUnit.MILLISECONDS, workers),
+                () -> host.reopen(group));
+        this.witness = new WitnessLeader(context, campaign);
+    }
+
+    StateMachine machine() {
+        return machine;
+    }
+
+    @Override
+    public Status status() {
+        DivisionInfo info = view.open().map(RaftServer.Division::getInfo).orElse(null);
+        if (info == null || info.getLifeCycleState().isClosingOrClosed()) {
+            return Status.CLOSED;
+        }
+        if (info.isLeaderReady()) {
+            return Status.LEADER;
+        }
+        return info.isLeader() ? Status.ELECTED : Status.FOLLOWER;
+    }
+
+    @Override
+    public long epoch() {
+        return view.open().map(division -> division.getInfo().getCurrentTerm()).orElse(0L);
+    }
+
+    @Override
+    public Optional<Peer> leader() {
+        return view.leader();
+    }
+
+    @Override
+    public List<Peer> peers() {
+        return view.peers();
+    }
+
+    @Override
+    public GroupVoters voters() {
+        return view.members();
+    }
+
+    @Override
+    public LogProgress progress() {
+        long received =
+                machine.durability().map(log -> log.install().receivedBytes()).orElse(0L);
+        try {
+            return view.open()
+                    .map(RaftServer.Division::getRaftLog)
+                    .map(log -> new LogProgress(
+                            log.getStartIndex(),
+                            log.getNextIndex() - 1,
+                            log.getFlushIndex(),
+                            log.getLastCommittedIndex(),
+                            received))
+                    .orElse(LogProgress.NONE);
+        } catch (IllegalStateException closing) {
+            return LogProgress.NONE;
+        }
+    }
+
+    @Override
+    public long announcedCommit() {
+        return view.open()
+                .map(division -> Math.max(
+                        division.getRaftLog().getLastCommittedIndex(),
+                        node.sync().committedElsewhere(id)))
+                .orElse(-1L);
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return context.senders().unreadable().problem();
+    }
+
+    @Override
+    public Optional<String> followerProblem() {
+        return context.senders().problem();
+    }
+
+    @Override
+    public void propose(Proposal proposal) {
+        RatisProposal message = new RatisProposal(proposal);
+        RaftClientRequest request = RaftClientRequest.newBuilder()
+                .setClientId(node.calls().clientId())
+                .setServerId(node.server().get().getId())
+                .setGroupId(id)
+                .setCallId(node.calls().nextCallId())
+                .setMessage(message)
+                .setType(RaftClientRequest.writeRequestType())
+                .build();
+        CompletableFuture<RaftClientReply> reply;
+        try {
+            // The server's method would hand the request to another thread and wait for that one.
+            reply = ((RaftClientAsynchronousProtocol) view.division()).submitClientRequestAsync(request);
+        } catch (IOException e) {
+            reply = CompletableFuture.failedFuture(e);
+        }
+        message.reportPlacement();
+        reply.whenComplete((answer, thrown) -> answered(proposal, answer, thrown));
+    }
+
+    /** Ratis also answers a proposal that was applied, for which this has no effect. */
+    private void answered(Proposal proposal, RaftClientReply answer, Throwable thrown) {
+        if (thrown != null) {
+            proposal.failed(RejectReason.UNAVAILABLE, "submission failed: " + thrown);
+            return;
+        }
+        Throwable failure = answer.getException();
+        proposal.failed(
+                failure instanceof ResourceUnavailableException ? RejectReason.QUEUE_FULL : RejectReason.NOT_LEADER,
+                failure == null ? "not applied here" : failure.getMessage());
+        if (failure instanceof LeaderSteppingDownException) {
+            membership.refusedAsSteppingDown();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Long> readIndex() {
+        return probe.readIndex();
+    }
+
+    @Override
+    public CompletableFuture<Long> durableOn(Peer voter, long epoch, long index) {
+        return probe.durableOn(voter, epoch, index);
+    }
+
+    @Override
+    public Optional<ChosenEntry> read(long index) throws IOException {
+        return Optional.ofNullable(view.log().get(index)).map(RatisStateMachineAdapter::chosen);
+    }
+
+    /** A witness first asks the voters how far its checkpoint may go. */
+    @Override
+    public CompletableFuture<Void> prepareCheckpoint() {
+        AppliedState state = context.state();
+        return state.isWitness()
+                ? context.witnesses()
+                        .heldByVoters(
+                                state.appliedIndex().value(), node.executors().workers())
+                        .thenAccept(
+                                held -> held.ifPresent(entry -> state.heldByVoters(entry.getTerm(), entry.getIndex())))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> compact(Duration timeout) {
+        Optional<PurgedSegments> segments = view.open()
+                .map(division ->
+                        division.getRaftStorage().getStorageDir().getRoot().toPath())
+                .map(PurgedSegments::new);
+        segments.ifPresent(PurgedSegments::hold);
+        Executor afterPurge = CompletableFuture.delayedExecutor(
+                PURGE_SECONDS, TimeUnit.SECONDS, node.executors().background());
+        SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
+                node.calls().clientId(),
+                node.server().get().getId(),
+                id,
+                node.calls().nextCallId(),
+                timeout.toMillis(),
+                1);
+        return node.server()
+                .get()
+                .snapshotManagementAsync(request)
+                .whenComplete((reply, failure) -> segments.ifPresent(held -> afterPurge.execute(held::free)))
+                .thenAccept(reply -> {});
+    }
+
+    @Override
+    public Membership membership() {
+        return membership;
+    }
+
+    @Override
+    public void setElectable(boolean electable) {
+        if (electable) {
+            candidacy.campaignAgain();
+        } else {
+            candidacy.abdicate();
+        }
+    }
+
+    @Override
+    public void campaign() {
+        campaign.first();
+    }
+
+    @Override
+    public void hurry() {
+        context.senders().hurry();
+    }
+
+    /** Answers another member's question about this replica's elections or log. */
+    long[] answer(PeerMessage.Call call) {
+        if (call.operation() == PeerMessage.Operation.LEADER_GONE) {
+            return new long[] {succession.agrees(call.index()) ? 1 : 0, 0, 0};
+        }
+        if (call.operation() == PeerMessage.Operation.RUNS) {
+            PeerCalls.Running running =
+                    context.health().problem().isEmpty() ? view.running() : PeerCalls.Running.WILL_NOT;
+            return new long[] {running.ordinal(), 0, 0};
+        }
+        PeerCalls.LogState log = view.logState(call.index());
+        return new long[] {log.term(), log.flushedIndex(), log.termAtIndex()};
+    }
+
+    /** Called every few milliseconds. */
+    void tick(long nowNanos) {
+        if (context.state().isWitness()) {
+            witness.look(nowNanos);
+        }
+    }
+
+    /** Called about once a second. */
+    void quietUpdater() {
+        view.open().ifPresent(UpdaterSignal::replace);
+    }
+
+    /** The process at an address has ended. */
+    void nodeGone(String address) {
+        succession.nodeGone(address);
+    }
+
+    /** A vote, a term or a snapshot could not be made durable, or this replica must not lead: it must not continue. */
+    void syncFailed(SyncFailedException failure) {
+        if (!(failure instanceof MustReopenException)) {
+            context.health().logFailed(failure);
+        }
+        node.executors().background().execute(this::closeDivision);
+    }
+
+    void closeDivision() {
+        view.open().ifPresent(RaftServer.Division::close);
+    }
+}

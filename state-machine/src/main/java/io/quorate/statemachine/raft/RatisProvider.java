@@ -1,0 +1,33 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.statemachine.shard.lifecycle.HostContext;
+import io.quorate.statemachine.shard.lifecycle.PortEngine;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.ShardDescriptor;
+import java.util.function.Supplier;
+import org.apache.ratis.grpc.server.GrpcServices;
+
+/**
+ * The Raft engine. It is built in, because every node needs it; a jar that merges service files wrongly cannot lose it.
+ *
+ * @param services further services for the node's port, asked for once before the port opens
+ */
+record RatisProvider(HostConfig config, Supplier<GrpcServices.Customizer> services) implements PortEngine.Provider {
+    @Override
+    public String name() {
+        return Consensus.RAFT.engine();
+    }
+
+    @Override
+    public void check(ShardDescriptor shard) {
+        if (!shard.consensus().options().isEmpty()) {
+            throw new IllegalArgumentException("consensus raft takes no options, and shard " + shard.shard() + " has "
+                    + shard.consensus().options().keySet());
+        }
+    }
+
+    @Override
+    public PortEngine start(HostContext host) {
+        return new RatisEngine(config, services, host);
+    }
+}

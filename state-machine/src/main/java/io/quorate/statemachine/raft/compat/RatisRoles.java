@@ -1,0 +1,141 @@
+package io.quorate.statemachine.raft.compat;
+
+import java.io.IOException;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a replica listener or follower as its newest configuration says (Raft thesis, 4.1). Ratis 3.3.0
+ * does not:
+ *
+ * <ul>
+ *   <li>A listener that is given a vote counts from the joint configuration on, and votes only once it has the final one. If the leader ends in
+ *       between, nobody may be elected. And on that way it waits, under the division's lock, for a thread that takes this lock ({@code
+ *       ServerState.updateConfiguration}).
+ *   <li>Who joins as a listener stays a follower, campaigns when it misses its leader, and closes since it is no voter.
+ *   <li>A listener votes against whoever asks. A lone voter that crashed while it gave it a vote would never lead again, as it does where
+ *       nobody answers.
+ * </ul>
+ *
+ * <p>Both roles are served by the same thread, so only the role is set, through a private method. Thread-safe; it stands behind the gate
+ * through which a group's entries and snapshots pass one after the other.
+ */
+public final class RatisRoles implements ServerInterceptor {
+    private static final Logger log = LoggerFactory.getLogger(RatisRoles.class);
+
+    private final Supplier<RaftServer> server;
+    private volatile boolean unknown;
+
+    public RatisRoles(Supplier<RaftServer> server) {
+        this.server = server;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            private boolean refused;
+
+            @Override
+            public void onMessage(Q message) {
+                Runnable handle = () -> super.onMessage(message);
+                if (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0) {
+                    around(append.getServerRequest(), append.getEntriesList(), handle);
+                } else if (message instanceof InstallSnapshotRequestProto install) {
+                    around(install.getServerRequest(), List.of(), handle);
+                } else if (message instanceof RequestVoteRequestProto vote && isListener(vote.getServerRequest())) {
+                    refused = true;
+                    call.close(Status.UNAVAILABLE.withDescription("an observer, for all it knows"), new Metadata());
+                } else {
+                    handle.run();
+                }
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!refused) {
+                    super.onHalfClose();
+                }
+            }
+        };
+    }
+
+    private Optional<RaftServer.Division> find(RaftRpcRequestProto request) {
+        try {
+            return Optional.of(server.get()
+                    .getDivision(RaftGroupId.valueOf(request.getRaftGroupId().getId())));
+        } catch (IOException e) {
+            return Optional.empty(); // no such group, as Ratis is about to answer
+        }
+    }
+
+    private boolean isListener(RaftRpcRequestProto request) {
+        return find(request).filter(division -> division.getInfo().isListener()).isPresent();
+    }
+
+    private void around(RaftRpcRequestProto request, List<LogEntryProto> coming, Runnable handle) {
+        Optional<RaftServer.Division> found = find(request);
+        boolean listened =
+                found.filter(division -> division.getInfo().isListener()).isPresent();
+        found.ifPresent(division -> align(division, coming, listened));
+        try {
+            handle.run();
+        } finally {
+            found.ifPresent(division -> align(division, List.of(), listened));
+        }
+    }
+
+    private void align(RaftServer.Division division, List<LogEntryProto> coming, boolean listened) {
+        if (!unknown && isMiscast(division, coming, listened)) {
+            synchronized (division) { // as Ratis, where it changes roles
+                if (isMiscast(division, coming, listened)) {
+                    setRole(division, division.getInfo().isListener() ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER);
+                }
+            }
+        }
+    }
+
+    /** @param listened before the request, which Ratis may have refused */
+    private static boolean isMiscast(RaftServer.Division division, List<LogEntryProto> coming, boolean listened) {
+        RaftPeerId self = division.getId();
+        boolean votes = division.getRaftConf().getPeer(self) != null
+                || coming.stream()
+                        .flatMap(entry -> entry.getConfigurationEntry().getPeersList().stream())
+                        .anyMatch(voter -> voter.getId().equals(self.toByteString()));
+        return votes
+                ? division.getInfo().isListener()
+                : division.getInfo().isFollower()
+                        && (listened || division.getRaftConf().getPeer(self, RaftPeerRole.LISTENER) != null);
+    }
+
+    private void setRole(RaftServer.Division division, RaftPeerRole role) {
+        try {
+            Method setRole = division.getClass().getDeclaredMethod("setRole", RaftPeerRole.class, Object.class);
+            setRole.setAccessible(true);
+            setRole.invoke(division, role, "its configuration");
+        } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+            unknown = true;
+            log.warn("Ratis is built otherwise than known: restart this node whenever it has become an observer", e);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.quorate.statemachine.raft.group;
+
+import io.quorate.statemachine.raft.sync.RaftSync;
+import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.peer.NodeWatch;
+import io.quorate.statemachine.shard.peer.PeerCalls;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * What the Raft groups of a node share.
+ *
+ * @param electionTimeoutMax the longest time that a follower waits for its leader
+ * @param startPatience how long a new member may take to start
+ */
+public record RatisNode(
+        Supplier<RaftServer> server,
+        RaftSync sync,
+        LocalCalls calls,
+        PeerCalls peers,
+        NodeExecutors executors,
+        NodeWatch nodes,
+        Duration sendDelay,
+        Duration electionTimeoutMax,
+        Duration startPatience) {}

@@ -1,0 +1,6 @@
+/**
+ * What Ratis knows about one group, and the questions to other members that rest on Raft's log matching.
+ *
+ * <p>API: internal.
+ */
+package io.quorate.statemachine.raft.group;

@@ -1,0 +1,79 @@
+package io.quorate.statemachine.raft.storage;
+
+import io.quorate.statemachine.raft.scan.RaftLogScanner;
+import io.quorate.statemachine.raft.scan.ScanBounds;
+import io.quorate.statemachine.raft.scan.ScanReport;
+import io.quorate.statemachine.raft.sync.PeerMemory;
+import io.quorate.statemachine.raft.sync.VoteMirror;
+import io.quorate.statemachine.raft.sync.VoteRecord;
+import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.CorruptFormatException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ratis' storage directory, with one directory for each group.
+ *
+ * @param maxEntryBytes the largest Raft entry that a log may hold
+ */
+public record RaftDirectory(Path root, int maxEntryBytes) {
+    private static final Logger log = LoggerFactory.getLogger(RaftDirectory.class);
+    private static final VoteRecord NO_VOTE = new VoteRecord(0, "");
+
+    public Path of(UUID group) {
+        return root.resolve(group.toString());
+    }
+
+    public boolean holds(UUID group) {
+        return Files.isDirectory(of(group));
+    }
+
+    /** As {@link GroupLogs#prepare}. */
+    public void scan(UUID group) throws IOException {
+        GroupLogs.prepare(of(group), maxEntryBytes);
+    }
+
+    /** Makes a group durable that Ratis has just formatted. */
+    public void sync(UUID group) throws IOException {
+        DurableFiles.syncTreeInUse(of(group));
+        DurableFiles.syncDirectory(root);
+    }
+
+    public void delete(UUID group) throws IOException {
+        DurableFiles.deleteTree(of(group));
+        DurableFiles.syncDirectory(root);
+    }
+
+    /**
+     * What this peer promised in a group that is closed and about to be deleted. If that cannot be read any more, it must not come back
+     * under its name.
+     */
+    public PeerMemory memoryOf(UUID group) {
+        Path directory = of(group);
+        Path current = directory.resolve("current");
+        if (!Files.isDirectory(current)) {
+            return new PeerMemory(NO_VOTE, 0, -1); // it never took part in anything
+        }
+        try {
+            VoteRecord vote = VoteMirror.read(current).orElse(NO_VOTE);
+            Optional<StateCheckpoint> checkpoint = new CheckpointStorage(directory.resolve("sm")).newest();
+            ScanReport report = RaftLogScanner.inspect(
+                    directory,
+                    new ScanBounds(checkpoint.map(newest -> newest.index()).orElse(-1L), -1, maxEntryBytes));
+            PeerMemory inLog = new PeerMemory(vote, report.lastTerm(), report.lastIndex());
+            return checkpoint
+                    .map(newest -> new PeerMemory(vote, newest.epoch(), newest.index()).and(inLog))
+                    .orElse(inLog);
+        } catch (IOException | CorruptFormatException e) {
+            log.warn("what this peer promised in group {} cannot be read; it must not join it again", group, e);
+            return PeerMemory.LOST;
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.quorate.statemachine.shard;
+
+import io.quorate.statemachine.shard.batch.WriteLimits;
+import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.shard.peer.PeerCalls;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.stripe.chunk.ChunkNodes;
+import java.time.InstantSource;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * What a shard shares with the others of its node.
+ *
+ * @param reopen has a group opened anew, in the background and until that works
+ */
+public record NodeContext(
+        PeerId self,
+        PeerCalls peers,
+        NodeExecutors executors,
+        DiskGuard disk,
+        ChunkNodes chunks,
+        InstantSource wallClock,
+        WriteLimits limits,
+        Consumer<UUID> reopen) {}

@@ -1,0 +1,376 @@
+package io.quorate.statemachine.shard.apply;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.concurrent.SharedUse;
+import io.quorate.statemachine.concurrent.Watermark;
+import io.quorate.statemachine.replica.EntryVerdicts;
+import io.quorate.statemachine.replica.LogBeginning;
+import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.replica.SkippedEntryAppliedException;
+import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.apply.SessionLimits;
+import io.quorate.wal.engine.ChosenEntry;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.EntryBatch;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.UnsupportedVersionException;
+import io.quorate.wal.log.VersionSupport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What one replica has applied: the store and its checkpoints, how far it has come, and everything that looks at it. The live
+ * database of an earlier run is never used: opening begins at the newest checkpoint, or at an empty state.
+ *
+ * <p>Threads: one thread at a time opens, applies and publishes; any thread reads, makes checkpoints and closes.
+ */
+public final class AppliedState {
+    private static final Logger log = LoggerFactory.getLogger(AppliedState.class);
+    /** For those who read, to end: queries are interrupted by then. */
+    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
+
+    private final ShardDescriptor descriptor;
+    private final LogBeginning beginning;
+    private final Application application;
+    private final StateStoreFactory stores;
+    private final Path live;
+    private final EntryVerdicts verdicts;
+    private final CheckpointStorage checkpoints = new CheckpointStorage();
+    private final Watermark appliedIndex = new Watermark(-1);
+    private final Watermark appliedLsn = new Watermark(0);
+    private final CheckpointMaker maker;
+    private final SlotJournal journal;
+    /** Held while a batch is applied, so that nothing is promised about an entry that is under way. */
+    private final Object applying = new Object();
+    /** Of the store, by whoever reads from it. */
+    private final SharedUse use = new SharedUse();
+
+    private volatile long clusterTimeMillis;
+    private volatile LsnIndex lsnIndex = new LsnIndex(Position.START);
+    private volatile StateFacts facts;
+    /** Written before the first batch; an index that nothing above was applied here before the group was opened. */
+    private long appliedBefore = -1;
+
+    /** Set while nobody uses it. */
+    private StateStore store;
+
+    private final StateReader reader;
+
+    private ReplicaStateMachine replica;
+
+    /** @param live directory for the running state; rebuilt at every opening */
+    public AppliedState(
+            ShardDescriptor descriptor,
+            Application application,
+            StateStoreFactory stores,
+            Path live,
+            EntryVerdicts verdicts,
+            SlotJournal journal) {
+        this.descriptor = descriptor;
+        this.application = application;
+        this.stores = stores;
+        this.live = live;
+        this.verdicts = verdicts;
+        this.journal = journal;
+        this.beginning = new LogBeginning(
+                new LogVersions(1, descriptor.applyVersion()), descriptor.groupId(), descriptor.standby());
+        this.facts = StateFacts.before(beginning);
+        this.reader = new StateReader(application, use, () -> store, () -> facts.standing());
+        this.maker = new CheckpointMaker(checkpoints, journal);
+    }
+
+    public ShardDescriptor descriptor() {
+        return descriptor;
+    }
+
+    /** Whether it applies nothing, and only notes how far the log is committed. */
+    public boolean isWitness() {
+        return stores instanceof WitnessStore.Factory;
+    }
+
+    /** Of the last entry in the newest checkpoint; 0 if there is none. */
+    public long checkpointIndex() {
+        return checkpoints.latest().map(StateCheckpoint::index).orElse(0L);
+    }
+
+    /** On a witness: as {@link WitnessStore.Factory#heldByVoters}. */
+    public void heldByVoters(long term, long index) {
+        ((WitnessStore.Factory) stores).heldByVoters(term, index);
+    }
+
+    public CheckpointStorage checkpoints() {
+        return checkpoints;
+    }
+
+    SlotJournal journal() {
+        return journal;
+    }
+
+    /** @param index that nothing above was applied here before the group was opened */
+    void wasAppliedBefore(long index) {
+        appliedBefore = index;
+    }
+
+    /**
+     * Opens the newest checkpoint, or an empty state; in place of what was open. Says where it begins.
+     *
+     * @param letGo asked again and again while queries still read from what is open: true leaves everything as it was
+     * @return empty if it was left
+     */
+    Optional<Position> open(BooleanSupplier letGo) throws IOException {
+        if (!use.beginReplacing(letGo)) {
+            return Optional.empty();
+        }
+        Position position;
+        try {
+            closeStore();
+            Optional<StateCheckpoint> newest = checkpoints.newest();
+            store = stores.open(live, newest.map(StateCheckpoint::directory));
+            replica = new ReplicaStateMachine(
+                    store, application, SessionLimits.FEATURE_LEVEL_1, beginning, verdicts, journal);
+            position = replica.position();
+            journal.opened(position.lsn(), replica.slotNeed());
+            lsnIndex = new LsnIndex(position);
+            if (newest.isPresent() && newest.get().index() != position.index()) {
+                throw new IOException("checkpoint " + newest.get().directory() + " holds the state at index "
+                        + position.index() + ", not at the index of its name");
+            }
+            reader.copying(replica.standing().copying());
+            reader.skippedUpTo(replica.lastSkipped());
+            unusable(); // before anybody reads
+        } finally {
+            use.endReplacing();
+        }
+        publish();
+        return Optional.of(position);
+    }
+
+    /**
+     * The state may be of versions that this replica does not have, or hold the effect of an entry that all others skip: says so, and
+     * nothing can be read from it then.
+     */
+    Optional<RuntimeException> unusable() {
+        Optional<RuntimeException> why = Optional.empty();
+        try {
+            if (!isWitness()) { // whose versions stay the first
+                replica.checkVersions();
+            }
+            replica.checkSkips();
+        } catch (UnsupportedVersionException | SkippedEntryAppliedException e) {
+            why = Optional.of(e);
+        }
+        reader.refuseBecause(why.map(Throwable::getMessage));
+        return why;
+    }
+
+    /** Where it has come, as the thread sees it that applies; others go by {@link #appliedIndex} and {@link #appliedLsn}. */
+    public Position position() {
+        return replica.position();
+    }
+
+    /**
+     * Applies an entry; it is in the store at the next {@link #commit}. Where it fails, those before it are in the store, and {@link
+     * #position} is the last of them.
+     *
+     * @param batchBytes length of the entry in the log
+     */
+    List<AppendOutcome> apply(long term, long index, EntryBatch batch, int batchBytes) {
+        if (isWitness()) {
+            replica.skip(term, index);
+            return List.of();
+        }
+        List<AppendOutcome> outcomes;
+        Position before = replica.position();
+        boolean followed = replica.isStandby();
+        boolean isCopy = StateCopy.isIn(batch);
+        if (isCopy) {
+            reader.copying(true);
+        }
+        synchronized (applying) {
+            outcomes = replica.apply(term, index, batch);
+            reader.skippedUpTo(replica.lastSkipped());
+        }
+        clusterTimeMillis = replica.position().clusterTimeMillis();
+        if (isCopy) {
+            lsnIndex = new LsnIndex(replica.position());
+        } else {
+            lsnIndex.applied(before, replica.position(), outcomes, followed, batchBytes);
+        }
+        return outcomes;
+    }
+
+    /** Bytes for the next {@link #commit}. */
+    long pendingBytes() {
+        return replica.pendingBytes();
+    }
+
+    /** Writes what was applied, in one batch of the store. Whoever waits hears of it at {@link #publish(long)}. */
+    void commit() {
+        synchronized (applying) {
+            replica.commit();
+        }
+    }
+
+    /** How far the store is: behind {@link #position} while entries wait for {@link #commit}, or where that failed. */
+    public Position stored() {
+        return replica.stored();
+    }
+
+    /** True if the store holds all that was applied. */
+    boolean isCommitted() {
+        return replica.isCommitted();
+    }
+
+    /** @throws CorruptFormatException if it is no batch of this shard, in this life */
+    EntryBatch decode(ChosenEntry entry) {
+        EntryBatch batch = EntryBatch.decode(entry.payload());
+        ShardDescriptor own = descriptor;
+        if (!batch.cluster().equals(own.cluster()) || !batch.generation().equals(own.generation())) {
+            throw new CorruptFormatException("entry " + entry.index() + " is of cluster " + batch.cluster()
+                    + " generation " + batch.generation() + ", this is " + own.cluster() + " generation "
+                    + own.generation());
+        }
+        return batch;
+    }
+
+    /** Moves on over an entry that is not the application's. */
+    void skip(long term, long index) {
+        replica.skip(term, index);
+    }
+
+    /** Tells where it has come: completes what waits for it, in this thread. */
+    void publish() {
+        publish(0);
+    }
+
+    /** @param bytes of entries that the store holds since the last call, and a checkpoint does not */
+    void publish(long bytes) {
+        maker.applied(bytes);
+        clusterTimeMillis = replica.position().clusterTimeMillis();
+        StateFacts next = StateFacts.of(replica);
+        if (next.standing().diverged() && !facts.standing().diverged()) {
+            log.error(
+                    "[{}] stopped at entry {}: {}",
+                    descriptor.shard(),
+                    replica.position().lsn(),
+                    next.standing().problem().orElseThrow());
+        }
+        facts = next;
+        reader.copying(facts.standing().copying());
+        appliedLsn.advance(replica.position().lsn().value());
+        appliedIndex.advance(replica.position().index());
+    }
+
+    /**
+     * Makes a checkpoint while the state goes on.
+     *
+     * @param allowed asked while none can be replaced; false refuses
+     * @return what is durable afterwards; index -1 if nothing was applied yet
+     */
+    Position checkpoint(BooleanSupplier allowed) throws IOException {
+        StateStore open = reader.enter();
+        try {
+            return maker.make(open, facts.slotNeed(), lsnIndex, allowed);
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** Runs something while no checkpoint is made. */
+    void betweenCheckpoints(Runnable action) {
+        maker.between(action);
+    }
+
+    /** Looks or marks while no batch is being applied. */
+    interface BetweenBatches<T> {
+        /** @param appliedBefore index that nothing above was applied here before the last restart */
+        T run(ReplicaStateMachine replica, long appliedBefore) throws IOException;
+    }
+
+    <T> T betweenBatches(BetweenBatches<T> action) throws IOException {
+        reader.enter();
+        try {
+            synchronized (applying) {
+                return action.run(replica, appliedBefore);
+            }
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** Who reads from the store. */
+    public StateReader reader() {
+        return reader;
+    }
+
+    public Watermark appliedIndex() {
+        return appliedIndex;
+    }
+
+    public Watermark appliedLsn() {
+        return appliedLsn;
+    }
+
+    /** What else is known of it, after the last batch that the store has. */
+    public StateFacts facts() {
+        return facts;
+    }
+
+    /** Where LSNs lie in the engine's log; another one after a snapshot was installed. */
+    public LsnIndex lsnIndex() {
+        return lsnIndex;
+    }
+
+    /** What this replica can apply. */
+    public VersionSupport support() {
+        return ReplicaStateMachine.supportOf(application);
+    }
+
+    /** Cluster time of the last batch applied, in milliseconds; a new leader goes on from it before the store may have that batch. */
+    public long clusterTimeMillis() {
+        return clusterTimeMillis;
+    }
+
+    /** Bytes of entries applied since the last checkpoint. */
+    public long bytesSinceCheckpoint() {
+        return maker.bytesSince();
+    }
+
+    /**
+     * Ends all waiting, lets nobody begin to read, and closes the store; where somebody still reads after a few seconds (a query that
+     * does not return), that is left to whoever ends last. Until then its directory cannot be opened again.
+     */
+    public void close() {
+        if (!use.close(CLOSE_PATIENCE, this::closeStore)) {
+            log.warn(
+                    "[{}] closed while its state is still being read; {} stays in use until that has ended",
+                    descriptor.shard(),
+                    live);
+        }
+        journal.close();
+        ReadUnavailableException closed = StateReader.unavailable("the replica closed");
+        appliedIndex.fail(closed);
+        appliedLsn.fail(closed);
+    }
+
+    private void closeStore() {
+        if (store != null) {
+            reader.drop();
+            store.close();
+            store = null;
+        }
+    }
+}

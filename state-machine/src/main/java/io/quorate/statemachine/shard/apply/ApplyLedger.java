@@ -1,0 +1,18 @@
+package io.quorate.statemachine.shard.apply;
+
+import java.io.IOException;
+
+/**
+ * A durable upper bound on what a replica has applied. The state itself restarts at a checkpoint, but an entry may be skipped only if no
+ * replica has ever applied it ({@link EntrySkips}). Used by the thread that applies.
+ */
+public interface ApplyLedger extends GatheredEntries.Log {
+    /** Returns an index above which nothing was applied before the group was opened. */
+    long appliedBefore();
+
+    /** Notes durably that the replica halted, and that it applies nothing after an index without a further note. */
+    void parked(long lastApplied) throws IOException;
+
+    /** Returns true if the engine is closing the group and waits for the thread that applies. */
+    boolean isClosing();
+}

@@ -1,0 +1,178 @@
+package io.quorate.statemachine.shard.apply;
+
+import io.quorate.statemachine.store.Position;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The durable checkpoints of one replica: directories {@code checkpoint.TERM_INDEX} in a directory of their own,
+ * which Ratis replaces as a whole when it installs a snapshot. The live state lies elsewhere.
+ *
+ * <p>Two checkpoints are kept, and those that are on their way to another peer: without that, an install that takes longer than two
+ * checkpoints would fail every time.
+ */
+public final class CheckpointStorage {
+    private static final Logger log = LoggerFactory.getLogger(CheckpointStorage.class);
+    private static final String PREFIX = "checkpoint.";
+    private static final int KEPT = 2;
+    /** Longest silence of a sender that is still at work: Ratis itself gives up earlier. */
+    private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** For whoever received one to catch up with what was written meanwhile, which may be as much. */
+    private static final long CATCH_UP_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    /** When a part of a checkpoint was last sent to a peer, and how much all of it is. */
+    private record Sending(long nanos, long bytes) {
+        boolean isWithin(long span) {
+            return System.nanoTime() - nanos <= span;
+        }
+    }
+
+    /** Set when the group is opened. */
+    private volatile Path directory;
+
+    private final Map<Long, Sending> sendings = new ConcurrentHashMap<>();
+
+    private volatile Optional<StateCheckpoint> latest = Optional.empty();
+
+    /** For a group that is being opened: the directory becomes known at {@link #locate}. */
+    public CheckpointStorage() {}
+
+    /** For a look at a group that is not open. */
+    public CheckpointStorage(Path directory) {
+        this.directory = directory;
+    }
+
+    public void locate(Path given) {
+        directory = given;
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** Looks again at what is on disk. */
+    public Optional<StateCheckpoint> reload() throws IOException {
+        latest = newest();
+        return latest;
+    }
+
+    /** Returns the newest checkpoint as of the last {@link #reload}. */
+    public Optional<StateCheckpoint> latest() {
+        return latest;
+    }
+
+    /** Notes that a part of a checkpoint is being sent to another member, which keeps the checkpoint and the log after it. */
+    public void sending(long index, long bytes) {
+        sendings.put(index, new Sending(System.nanoTime(), bytes));
+    }
+
+    public Optional<StateCheckpoint> newest() throws IOException {
+        List<StateCheckpoint> all = list();
+        return all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1));
+    }
+
+    /** Checkpoints, oldest first. Directories that are no finished checkpoint have other names and are not seen. */
+    private List<StateCheckpoint> list() throws IOException {
+        List<StateCheckpoint> found = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> entries = Files.list(directory)) {
+                entries.filter(Files::isDirectory).forEach(entry -> parse(entry).ifPresent(found::add));
+            } catch (UncheckedIOException e) {
+                throw e.getCause(); // Ratis closes the division after anything but an IOException
+            }
+        }
+        found.sort(Comparator.comparingLong(StateCheckpoint::epoch).thenComparingLong(StateCheckpoint::index));
+        return found;
+    }
+
+    public static String nameOf(long term, long index) {
+        return PREFIX + term + "_" + index;
+    }
+
+    private static Optional<StateCheckpoint> parse(Path entry) {
+        String name = entry.getFileName().toString();
+        String[] numbers =
+                name.startsWith(PREFIX) ? name.substring(PREFIX.length()).split("_", -1) : new String[0];
+        if (numbers.length != 2 || !numbers[0].matches("\\d{1,18}") || !numbers[1].matches("\\d{1,18}")) {
+            return Optional.empty();
+        }
+        return Optional.of(new StateCheckpoint(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]), entry));
+    }
+
+    /** True if the newest one holds an entry. */
+    public boolean covers(long index) {
+        try {
+            return newest().filter(newest -> newest.index() >= index).isPresent();
+        } catch (IOException e) {
+            log.warn("cannot look for a received snapshot in {}", directory, e);
+            return false;
+        }
+    }
+
+    /** Where a checkpoint at a position not known yet is made first; what an earlier crash left there is removed. */
+    Path prepareStaging() {
+        try {
+            Files.createDirectories(directory);
+            Path staging = directory.resolve("staging");
+            DurableFiles.deleteTree(staging);
+            return staging;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot prepare a checkpoint in " + directory, e);
+        }
+    }
+
+    /**
+     * Gives a durable staged checkpoint its name, durably. Ratis sees it from the next {@link #reload} on, which is when it asks how far
+     * its log may go: it purges nothing for a snapshot that it knew before it was asked to take one.
+     */
+    void publish(Path staging, Position position) throws IOException {
+        Path target = directory.resolve(nameOf(position.term(), position.index()));
+        if (Files.exists(target)) {
+            DurableFiles.deleteTree(staging);
+        } else {
+            Files.move(staging, target);
+            DurableFiles.syncDirectory(directory);
+        }
+    }
+
+    /** Moves a received checkpoint, whose files are durable, in among the others. */
+    void adopt(StateCheckpoint received) throws IOException {
+        Path target = directory.resolve(nameOf(received.epoch(), received.index()));
+        DurableFiles.createDirectories(directory);
+        DurableFiles.move(received.directory(), target);
+    }
+
+    /** Deletes all but the newest two and those that are being sent. */
+    public void deleteOld() throws IOException {
+        List<StateCheckpoint> all = list();
+        for (StateCheckpoint old : all.subList(0, Math.max(0, all.size() - KEPT))) {
+            Sending sending = sendings.get(old.index());
+            if (sending == null || !sending.isWithin(LEASE_NANOS)) {
+                DurableFiles.deleteTree(old.directory());
+            }
+        }
+    }
+
+    /** Checkpoints that other peers receive, or received so lately that they may still be catching up. */
+    List<KeptLog.Sent> sent() {
+        sendings.values().removeIf(sending -> !sending.isWithin(CATCH_UP_NANOS));
+        return sendings.entrySet().stream()
+                .map(sent -> new KeptLog.Sent(sent.getKey(), sent.getValue().bytes()))
+                .toList();
+    }
+}

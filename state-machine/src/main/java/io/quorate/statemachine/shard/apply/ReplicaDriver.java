@@ -1,0 +1,328 @@
+package io.quorate.statemachine.shard.apply;
+
+import io.quorate.statemachine.replica.ApplyFailedException;
+import io.quorate.statemachine.replica.EntryHeldException;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.store.Position;
+import io.quorate.wal.engine.ChosenEntry;
+import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives a replica's state by the events of its consensus group.
+ *
+ * <p>An exception or error in apply halts the replica at that entry: nothing is thrown into the engine, nothing further is applied,
+ * waiting clients end by their deadlines, and health says where and why. That includes an {@link OutOfMemoryError}; a process that should
+ * end instead sets {@code -XX:+ExitOnOutOfMemoryError}. A halted replica continues after a restart, which tries the entry again, or
+ * after it has installed a later checkpoint.
+ *
+ * <p>Threads are as in {@link GroupListener}. The public methods outside that interface are its single steps, for Ratis, which moves
+ * checkpoints and keeps a ledger itself.
+ */
+public final class ReplicaDriver implements GroupListener {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaDriver.class);
+
+    private final AppliedState state;
+    private final ReplicaHealth health;
+    private final KeptLog kept;
+
+    private volatile String name;
+    private volatile GroupEvents events;
+    private volatile ApplyLedger ledger;
+    private Consumer<Position> stored;
+    private GatheredEntries gathered;
+
+    /** False until the state is open, and while a received checkpoint replaces it. No checkpoint is written then. */
+    private volatile boolean running;
+
+    public ReplicaDriver(AppliedState state, ReplicaHealth health, KeptLog kept) {
+        this.state = state;
+        this.health = health;
+        this.kept = kept;
+        this.name = state.descriptor().shard().value();
+    }
+
+    /** Sets who is told of events, before the engine makes its first call. */
+    public void listen(GroupEvents listener) {
+        events = listener;
+    }
+
+    /** Sets the member's name for the log. */
+    public void runAs(String peer) {
+        name = peer + "/" + state.descriptor().shard();
+    }
+
+    public AppliedState state() {
+        return state;
+    }
+
+    public ReplicaHealth health() {
+        return health;
+    }
+
+    @Override
+    public Optional<StateCheckpoint> restore(long logEnd) throws IOException {
+        Path directory = state.checkpoints().directory();
+        DurableFiles.createDirectories(directory);
+        state.checkpoints().reload();
+        open(new HaltMarker(directory, logEnd), position -> {});
+        return state.checkpoints().latest();
+    }
+
+    /**
+     * Opens the newest checkpoint, or an empty state.
+     *
+     * @param storedUpTo is told how far the store is, before anything is answered
+     */
+    public void open(ApplyLedger applied, Consumer<Position> storedUpTo) throws IOException {
+        ledger = applied;
+        stored = storedUpTo;
+        gathered = new GatheredEntries(state, kept, applied, events, storedUpTo, System::nanoTime);
+        state.wasAppliedBefore(applied.appliedBefore());
+        state.journal().letGoWhen(this::isClosing);
+        openState(() -> false);
+        haltsAsUnusable();
+        running = true;
+    }
+
+    private boolean isClosing() {
+        return health.isClosing() || ledger.isClosing();
+    }
+
+    private boolean openState(BooleanSupplier abandon) throws IOException {
+        Optional<Position> opened = state.open(abandon);
+        opened.ifPresent(at -> {
+            gathered.clear();
+            kept.opened(at.index());
+            stored.accept(at);
+            log.info("[{}] opened at lsn {} index {}", name, at.lsn(), at.index());
+        });
+        return opened.isPresent();
+    }
+
+    @Override
+    public boolean apply(ChosenEntry entry, boolean more) {
+        if (entry.payload().isEmpty()) {
+            pass(entry.epoch(), entry.index());
+        } else if (health.isParked() || entry.index() <= state.position().index()) {
+            flush();
+        } else {
+            applyBatch(entry, !more);
+        }
+        entry.proposal().ifPresent(proposal -> proposal.failed(RejectReason.NOT_LEADER, "not applied here"));
+        return !health.isParked();
+    }
+
+    /**
+     * Applies the next batch on a replica that is not halted.
+     *
+     * @param last true if it must be in the store when this call returns
+     * @return the outcomes of its records; empty if the replica halted
+     */
+    public Optional<List<AppendOutcome>> applyBatch(ChosenEntry entry, boolean last) {
+        try {
+            return Optional.of(gathered.apply(entry, last));
+        } catch (RuntimeException | IOException | Error e) {
+            halt(entry.index(), e);
+            return Optional.empty();
+        }
+    }
+
+    /** Moves past an entry of the engine's own. */
+    public void pass(long epoch, long index) {
+        flush();
+        if (index > state.position().index() && !health.isParked()) {
+            state.skip(epoch, index);
+            stored.accept(state.position());
+            state.publish();
+        }
+    }
+
+    /** Writes and answers the batches that wait for the store. */
+    public void flush() {
+        if (gathered == null) {
+            return;
+        }
+        try {
+            gathered.commit();
+        } catch (RuntimeException | IOException | Error e) {
+            halt(state.position().index(), e);
+        }
+    }
+
+    /** Halts the replica at an entry, or at an earlier one that the store lacks. */
+    public void halt(long latest, Throwable cause) {
+        long index = gathered.failedAt(latest);
+        try {
+            gathered.answerCommitted();
+        } catch (RuntimeException | IOException | Error e) {
+            log.error("[{}] what was applied before entry {} cannot be answered", name, index, e);
+        }
+        Lsn lsn = state.stored().lsn();
+        health.park(lsn, index, cause);
+        log.error("[{}] parked: cannot apply entry {} behind lsn {}; others go on", name, index, lsn, cause);
+        if (cause instanceof ApplyFailedException || cause instanceof EntryHeldException) {
+            try {
+                ledger.parked(state.position().index());
+            } catch (IOException e) {
+                log.warn("[{}] cannot note where it parked: after a boot the entry cannot be skipped", name, e);
+            }
+        }
+        events.parked();
+    }
+
+    /** Writes a checkpoint while apply continues, on any thread. Returns the position that is durable afterwards. */
+    public Position checkpoint() throws IOException {
+        Position position = state.checkpoint(() -> running);
+        if (position.index() >= 0) {
+            log.info("[{}] checkpoint at lsn {} index {}", name, position.lsn(), position.index());
+        }
+        return position;
+    }
+
+    @Override
+    public Optional<StateCheckpoint> newestCheckpoint() throws IOException {
+        return state.checkpoints().newest();
+    }
+
+    @Override
+    public long compactableUpTo(long slowest) throws IOException {
+        flush();
+        state.checkpoints().reload();
+        state.checkpoints().deleteOld();
+        return purgeable(slowest);
+    }
+
+    /** As {@link #compactableUpTo}, for the checkpoint that was last loaded. */
+    public long purgeable(long slowest) {
+        CheckpointStorage checkpoints = state.checkpoints();
+        return checkpoints
+                .latest()
+                .map(newest -> kept.purgeable(newest.index(), slowest, checkpoints.sent()))
+                .orElse(-1L);
+    }
+
+    @Override
+    public boolean install(StateCheckpoint received) throws IOException {
+        flush();
+        beginInstall(() -> {});
+        try {
+            state.checkpoints().adopt(received);
+            state.checkpoints().reload();
+        } catch (IOException e) {
+            running = true;
+            throw e;
+        }
+        finishInstall(() -> {});
+        return !health.isParked();
+    }
+
+    /** Waits for a checkpoint that is being written, allows no further one, and runs an action. */
+    public void beginInstall(Runnable action) {
+        state.betweenCheckpoints(() -> {
+            running = false;
+            action.run();
+        });
+    }
+
+    /**
+     * Opens the checkpoint that was received.
+     *
+     * @param opened runs before the replica is declared halted or healed
+     */
+    public void finishInstall(Runnable opened) throws IOException {
+        boolean unusable = openState(this::isClosing) ? haltsAsUnusable() : haltsAsClosing();
+        opened.run();
+        running = true;
+        if (unusable) {
+            events.parked();
+        } else if (health.unpark()) {
+            log.info("[{}] healed by a snapshot: applies again", name);
+            events.healed();
+        }
+    }
+
+    /** If the state cannot be used, nothing is read or applied any more, and the replica does not lead. */
+    void parkIfUnusable() {
+        if (haltsAsUnusable()) {
+            events.parked();
+        }
+    }
+
+    /** Nothing is applied after a checkpoint that was not opened; a restart opens it. */
+    private boolean haltsAsClosing() {
+        Position at = state.position();
+        health.park(
+                at.lsn(), at.index() + 1, new IOException("it closes while a query reads what a snapshot replaces"));
+        return true;
+    }
+
+    private boolean haltsAsUnusable() {
+        Optional<RuntimeException> unusable = state.unusable();
+        unusable.ifPresent(e -> {
+            health.park(state.position().lsn(), state.position().index() + 1, e);
+            log.error("[{}] parked: {}", name, e.getMessage());
+        });
+        return unusable.isPresent();
+    }
+
+    @Override
+    public void leaderReady() {
+        flush();
+        if (health.isParked()) {
+            events.parked();
+        } else {
+            events.leaderReady();
+        }
+    }
+
+    @Override
+    public void leaderLost() {
+        events.leaderLost();
+        abdicateIfHalted();
+    }
+
+    /** A replica that halted while it opened has told no one yet, and would lead without ever being ready. */
+    public void abdicateIfHalted() {
+        if (health.isParked()) {
+            events.parked();
+        }
+    }
+
+    @Override
+    public void logFailed(Throwable cause) {
+        if (health.logFailed(cause)) {
+            log.error("[{}] the {} log cannot be written any more", name, health.engine(), cause);
+            events.parked();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> pauseProposals() {
+        return events.pauseProposals();
+    }
+
+    @Override
+    public void resumeProposals() {
+        events.resumeProposals();
+    }
+
+    @Override
+    public void close() {
+        flush();
+        state.close();
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorate.statemachine.shard.apply;
+
+import io.quorate.statemachine.replica.LogBeginning;
+import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.LogLife;
+import io.quorate.wal.slot.Slot;
+import io.quorate.wal.slot.SlotNeed;
+import io.quorate.wal.stripe.StripedObjects.Listing;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a replica's state says of its log, at one position.
+ *
+ * @param versions by which entries are applied
+ * @param slots replication slots
+ * @param slotNeed what these need of the log
+ * @param objects striped objects
+ * @param standing whether the log follows another one
+ * @param openSessions number of writer sessions
+ * @param followed the last entry that came from a primary
+ */
+public record StateFacts(
+        LogVersions versions,
+        List<Slot> slots,
+        Optional<SlotNeed> slotNeed,
+        Listing objects,
+        Standing standing,
+        int openSessions,
+        Followed followed) {
+    /** An entry whose checksum is stored with the state, and so is known when the log no longer has it; 0 if it is not known. */
+    public record Followed(Lsn lsn, int checksum) {
+        static Followed of(ReplicaStateMachine replica) {
+            List<LogLife> lives = replica.standing().history().lives();
+            Lsn lsn = replica.isStandby() || lives.isEmpty()
+                    ? replica.position().lsn()
+                    : lives.get(lives.size() - 1).after();
+            return new Followed(lsn, replica.lastFollowedChecksum());
+        }
+    }
+
+    static StateFacts of(ReplicaStateMachine replica) {
+        return new StateFacts(
+                replica.versions(),
+                replica.slots(),
+                replica.slotNeed(),
+                replica.objects(),
+                replica.standing(),
+                replica.openSessions(),
+                Followed.of(replica));
+    }
+
+    /** While nothing is open yet. */
+    static StateFacts before(LogBeginning beginning) {
+        Standing standing = new Standing(beginning.standby(), false, LogHistory.NONE, Optional.empty());
+        return new StateFacts(
+                beginning.versions(),
+                List.of(),
+                Optional.empty(),
+                Listing.EMPTY,
+                standing,
+                0,
+                new Followed(Lsn.ZERO, 0));
+    }
+}

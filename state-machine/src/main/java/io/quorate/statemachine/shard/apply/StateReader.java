@@ -1,0 +1,163 @@
+package io.quorate.statemachine.shard.apply;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.concurrent.SharedUse;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.replica.StoredOutcomes;
+import io.quorate.statemachine.replica.StoredSkips;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateDigest;
+import io.quorate.statemachine.store.StateSnapshot;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShippedState;
+import io.quorate.wal.slot.EntryOutcomes;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Reads from a replica's store, while it is there and whole. Any thread. */
+public final class StateReader {
+    private final Application application;
+    private final SharedUse use;
+    private final Supplier<StateStore> store;
+    private final Supplier<Standing> standing;
+    private final QuerySnapshots snapshots = new QuerySnapshots();
+    /** Why the state cannot be read although it is there. */
+    private volatile Optional<String> unreadable = Optional.empty();
+    /** True from before the store has a part of a primary's state until it has all. */
+    private volatile boolean copying;
+    /** Raised before the store has that entry. Spares readers of the log a scan for each slice, which seeks in every memtable and new table. */
+    private volatile Lsn lastSkipped = Lsn.ZERO;
+
+    /** @param store null while it is closed; only asked for in a use of it */
+    StateReader(Application application, SharedUse use, Supplier<StateStore> store, Supplier<Standing> standing) {
+        this.application = application;
+        this.use = use;
+        this.store = store;
+        this.standing = standing;
+    }
+
+    /** @param why nothing can be read; empty if it can */
+    void refuseBecause(Optional<String> why) {
+        unreadable = why;
+    }
+
+    void copying(boolean now) {
+        copying = now;
+    }
+
+    void skippedUpTo(Lsn last) {
+        lastSkipped = last;
+    }
+
+    /** Of the store that is about to be closed. */
+    void drop() {
+        snapshots.drop();
+    }
+
+    /** Answers a query from one state, at or behind all that was applied before the call, and says from which. */
+    public QueryResult query(Bytes query) {
+        StateStore open = enter();
+        try (QuerySnapshots.Lease lease = snapshots.lease(open)) {
+            checkWhole();
+            return new QueryResult(lease.position().lsn(), application.query(query, lease.view()));
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** To be called behind a snapshot, since the copy of a primary's state may have begun before it. */
+    private void checkWhole() {
+        if (copying) {
+            throw unavailable("the shard is a standby, and the state of its primary is on its way here");
+        }
+    }
+
+    /** Called every few milliseconds: what a query read from must not keep overwritten data for long. */
+    public void dropOutdatedSnapshot() {
+        if (use.tryEnter()) {
+            try {
+                if (store.get() != null) {
+                    snapshots.dropOutdated(store.get());
+                }
+            } finally {
+                use.exit();
+            }
+        }
+    }
+
+    /** As {@link io.quorate.statemachine.host.ShardShipping#copyState}. */
+    public void copy(long id, int partBytes, StateCopy.Receiver receiver) {
+        StateStore open = enter();
+        try (StateSnapshot snapshot = open.snapshot()) {
+            checkWhole();
+            Position at = snapshot.position();
+            LogHistory history = standing.get().history().upTo(at.lsn());
+            StateCopy.cut(
+                    snapshot,
+                    new ShippedState.Copy(id, history, at.lsn(), at.clusterTimeMillis(), 0),
+                    partBytes,
+                    receiver);
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** Entries that were skipped, of some of the log. */
+    public Set<Lsn> skipped(Lsn first, Lsn last) {
+        StateStore open = enter();
+        try {
+            return first.compareTo(lastSkipped) > 0
+                    ? Set.of()
+                    : StoredSkips.between(open.view(Keyspace.SYSTEM), first, last);
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** As {@link StoredOutcomes#between}. */
+    public EntryOutcomes outcomes(Lsn first, Lsn last) {
+        StateStore open = enter();
+        try (StateSnapshot snapshot = open.snapshot()) {
+            return StoredOutcomes.between(snapshot.view(Keyspace.SYSTEM), first, last);
+        } finally {
+            use.exit();
+        }
+    }
+
+    public StateDigest digest() {
+        StateStore open = enter();
+        try (StateSnapshot snapshot = open.snapshot()) {
+            checkWhole();
+            return StateDigest.of(snapshot);
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** Begins a use of the store, to be ended by {@link SharedUse#exit}. */
+    StateStore enter() {
+        if (!use.enter()) {
+            throw unavailable("the replica is closed");
+        }
+        StateStore open = store.get();
+        Optional<String> why = open == null ? Optional.of("the replica is closed") : unreadable;
+        if (why.isPresent()) {
+            use.exit();
+            throw unavailable(why.get());
+        }
+        return open;
+    }
+
+    public static ReadUnavailableException unavailable(String why) {
+        return new ReadUnavailableException(RejectReason.UNAVAILABLE, why);
+    }
+}

@@ -1,0 +1,74 @@
+package io.quorate.statemachine.shard.health;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The failed checkpoint transfers to one follower. Ratis starts the next transfer at once, so a lasting fault would fill the network
+ * and the log. Time enters as an argument. Thread-safe.
+ *
+ * <p>Only failures towards a follower that answers heartbeats count. A follower that is down is no fault of the leader, and must not
+ * wait long for its checkpoint when it returns.
+ */
+public final class TransferBackoff {
+    private static final String PROBLEM = "the checkpoint transfer to ";
+
+    /** A restart of the follower can explain fewer failures. */
+    private static final int REPORTED_FAILURES = 3;
+
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final int MOST_DOUBLINGS = 10;
+
+    private final String follower;
+    private int failures;
+    private boolean paused;
+    private long resumeNanos;
+    private Optional<String> problem = Optional.empty();
+
+    public TransferBackoff(String follower) {
+        this.follower = follower;
+    }
+
+    /** Returns whether a replica's problem is a failing transfer, which does not keep the leader from taking part in commits. */
+    public static boolean isTransferProblem(String problem) {
+        return problem.startsWith(PROBLEM);
+    }
+
+    /** Returns whether a transfer may start now. */
+    public synchronized boolean isDue(long nowNanos) {
+        return !paused || nowNanos - resumeNanos >= 0;
+    }
+
+    /**
+     * Records a failure.
+     *
+     * @param answers whether the follower has answered anything since the previous failure
+     */
+    public synchronized void failed(long nowNanos, boolean answers, String cause) {
+        long pauseNanos = FIRST_PAUSE_NANOS;
+        problem = Optional.empty();
+        if (answers) {
+            pauseNanos = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(failures, MOST_DOUBLINGS));
+            failures++;
+            if (failures >= REPORTED_FAILURES) {
+                problem = Optional.of(
+                        PROBLEM + follower + " failed " + failures + " times in a row and is retried: " + cause);
+            }
+        }
+        paused = true;
+        resumeNanos = nowNanos + pauseNanos;
+    }
+
+    /** Forgets all failures: the follower has the checkpoint, or no longer needs one. */
+    public synchronized void reset() {
+        failures = 0;
+        paused = false;
+        problem = Optional.empty();
+    }
+
+    /** Describes a transfer that keeps failing. */
+    public synchronized Optional<String> problem() {
+        return problem;
+    }
+}

@@ -1,0 +1,79 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes groups side by side, on threads of their own: each waits for its disk, and for an apply that is under way, which may
+ * never end. No thread that others need waits for that.
+ */
+public final class ClosingGroups {
+    private static final Logger log = LoggerFactory.getLogger(ClosingGroups.class);
+
+    /** Longer than any healthy disk or application takes. */
+    public static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** A leader without a majority gives up before, and a healthy one has answered before. */
+    private static final Duration ANSWERS = Duration.ofSeconds(5);
+
+    private static final int THREADS = 16;
+    private static final long LOOK_AGAIN_NANOS = 5_000_000;
+
+    private ClosingGroups() {}
+
+    /** Begins to close; completes when all are closed or have failed. */
+    public static CompletableFuture<Void> begin(List<Runnable> closings) {
+        ExecutorService closers = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("closes-group"));
+        try {
+            return CompletableFuture.allOf(closings.stream()
+                    .map(closing -> CompletableFuture.runAsync(closing, closers))
+                    .toArray(CompletableFuture[]::new));
+        } finally {
+            closers.shutdown();
+        }
+    }
+
+    /**
+     * Until shards that take nothing new have answered what consensus was handed, so that nobody is left in doubt; for a bounded time.
+     */
+    static void awaitAnswers(Collection<ShardReplica> shards) {
+        if (!isSoon(() -> shards.stream().allMatch(ShardReplica::hasAnswered), ANSWERS)) {
+            log.warn(
+                    "not all appends were committed before their shards closed; who made them cannot know whether they will be");
+        }
+    }
+
+    /** @throws IOException if that does not end in time; whatever does not end goes on */
+    public static void await(BooleanSupplier closed, Duration atMost, String what) throws IOException {
+        if (!isSoon(closed, atMost)) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw new InterruptedIOException("interrupted while " + what + " was closed");
+            }
+            throw new IOException(what + " did not close within " + atMost.toMillis()
+                    + " ms: its disk or its application hangs; if it stays so, restart the node");
+        }
+    }
+
+    /** Whether it comes true before the time is over or the thread is interrupted. */
+    private static boolean isSoon(BooleanSupplier wanted, Duration atMost) {
+        long deadline = System.nanoTime() + atMost.toNanos();
+        while (!wanted.getAsBoolean()) {
+            if (deadline - System.nanoTime() <= 0 || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,130 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.batch.WriteLimits;
+import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.EngineContext;
+import io.quorate.wal.engine.GroupClosedException;
+import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.log.EntryBatch;
+import io.quorate.wal.log.Lsn;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** What the host gives to one engine. The methods beyond {@link EngineContext} are for the {@link PortEngine}. Thread-safe. */
+public final class HostContext implements EngineContext {
+    private final ShardHost host;
+    private final String engine;
+
+    HostContext(ShardHost host, String engine) {
+        this.host = host;
+        this.engine = engine;
+    }
+
+    @Override
+    public ClusterId cluster() {
+        return host.settings().cluster();
+    }
+
+    @Override
+    public PeerId self() {
+        return host.settings().self();
+    }
+
+    @Override
+    public Path directory() {
+        return host.directory().engine(engine);
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return host.settings().electionTimeout();
+    }
+
+    @Override
+    public int maxPayloadBytes() {
+        return host.settings().limits().maxBatchBytes() + WriteLimits.SHIPPING_BYTES + EntryBatch.HEADER_BYTES;
+    }
+
+    @Override
+    public PeerTransport transport() {
+        return host.transport().forEngine(engine);
+    }
+
+    @Override
+    public GroupListener attach(ShardDescriptor shard, ConsensusGroup group) {
+        return host.lives().attach(shard.groupId(), driver -> {
+            driver.state().checkpoints().locate(host.directory().checkpoints(shard.groupId()));
+            return group;
+        });
+    }
+
+    /** Creates a replica around a group that needs the replica's state, and returns that group. */
+    public <G extends ConsensusGroup> G attach(UUID group, Function<ReplicaDriver, G> create) {
+        AtomicReference<G> created = new AtomicReference<>();
+        host.lives().attach(group, driver -> {
+            created.set(create.apply(driver));
+            return created.get();
+        });
+        return created.get();
+    }
+
+    /** @throws IllegalStateException if the node has no file for this group */
+    public ShardFile file(UUID group) {
+        return host.lives().file(group);
+    }
+
+    public FirstState firstState(UUID group) {
+        return host.directory().firstState(group);
+    }
+
+    /** Returns the group of a shard that is served. */
+    public Optional<ConsensusGroup> group(UUID group) {
+        return host.lives().find(group).map(served -> served.shard().group());
+    }
+
+    /** Returns the groups of all served shards, of whatever engine. */
+    public Stream<ConsensusGroup> groups() {
+        return host.lives().all().stream().map(served -> served.shard().group());
+    }
+
+    /** Returns the members of all served shards, except this node. */
+    public Set<Peer> otherPeers() {
+        return host.lives().otherPeers();
+    }
+
+    /** Writes a checkpoint of a served shard. */
+    public CompletableFuture<Lsn> checkpoint(UUID group) {
+        return host.lives()
+                .find(group)
+                .map(served -> served.shard().checkpoint(ShardCheckpoints.PATIENCE))
+                .orElseGet(() -> CompletableFuture.failedFuture(new GroupClosedException(group.toString())));
+    }
+
+    /** Has a group opened again, in the background and until that works. */
+    public void reopen(UUID group) {
+        host.lives().wantReopened(group);
+    }
+
+    public GrpcPeerCalls peers() {
+        return host.peers();
+    }
+
+    public NodeExecutors executors() {
+        return host.executors();
+    }
+}

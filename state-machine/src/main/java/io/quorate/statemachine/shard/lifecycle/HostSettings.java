@@ -1,0 +1,41 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.shard.apply.KeptLog;
+import io.quorate.statemachine.shard.batch.WriteLimits;
+import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.stripe.chunk.ChunkNodes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+
+/**
+ * The settings of a {@link ShardHost}; the internal form of the public {@code HostConfig}, which explains and checks them.
+ *
+ * @param applications creates an application by name, or throws {@link IllegalArgumentException}
+ * @param tick how often deadlines are checked
+ * @param kept creates one shard's rule for how much log stays before a checkpoint
+ * @param connect opens a channel to another node, with this node's TLS
+ */
+public record HostSettings(
+        ClusterId cluster,
+        PeerId self,
+        String address,
+        Path dataDirectory,
+        StateStoreFactory stores,
+        Function<String, Application> applications,
+        Duration checkpointInterval,
+        long checkpointBytes,
+        long diskReserveBytes,
+        ChunkNodes chunks,
+        InstantSource wallClock,
+        WriteLimits limits,
+        Duration electionTimeout,
+        Duration tick,
+        Supplier<KeptLog> kept,
+        Function<String, ManagedChannel> connect) {}

@@ -1,0 +1,43 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.topology.ShardDescriptor;
+import java.io.IOException;
+
+/** Which shards a host may serve at all, whatever is on its disk. */
+final class OfferedShards {
+    private OfferedShards() {}
+
+    /** @throws IllegalArgumentException if it has no such application */
+    static void check(HostSettings config, ShardDescriptor descriptor) throws IOException {
+        if (!descriptor.cluster().equals(config.cluster())) {
+            throw new IOException("shard " + descriptor.shard() + " is of cluster " + descriptor.cluster()
+                    + ", this node is of " + config.cluster());
+        }
+        config.applications().apply(descriptor.application());
+    }
+
+    static void checkFounder(HostSettings config, ShardDescriptor descriptor) throws IOException {
+        if (descriptor.peers().stream().noneMatch(peer -> peer.id().equals(config.self()))) {
+            throw new IOException(
+                    config.self() + " is no member of shard " + descriptor.shard() + " and cannot found it");
+        }
+        if (descriptor.peers().stream().anyMatch(peer -> !peer.role().holdsData())) {
+            throw new IOException(
+                    "shard " + descriptor.shard() + " cannot be founded with a witness; add that afterwards");
+        }
+    }
+
+    /** A replica is a witness, or none, from its first moment to its last. */
+    static void checkSameKind(HostSettings config, ShardDescriptor begun, ShardDescriptor wanted) throws IOException {
+        if (!begun.consensus().equals(wanted.consensus())) {
+            throw new IOException(config.self() + " has begun shard " + begun.shard() + " with consensus "
+                    + begun.consensus() + ", not " + wanted.consensus());
+        }
+        boolean witness = begun.isWitness(config.self());
+        if (witness != wanted.isWitness(config.self())) {
+            throw new IOException(config.self() + " has begun it " + (witness ? "as a witness" : "with data")
+                    + "; take it out first with 'quorate peers remove " + begun.shard() + " "
+                    + config.self().node() + "'");
+        }
+    }
+}

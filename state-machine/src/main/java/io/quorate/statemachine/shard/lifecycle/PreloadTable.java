@@ -1,0 +1,136 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.ship.ShipAnswer;
+import io.quorate.wal.ship.ShipRequest;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The shards of a node that are being {@link Preload preloaded}. Thread-safe; {@link ShardLives} says when one begins and ends, one change at a
+ * time.
+ */
+public final class PreloadTable {
+    private final HostSettings config;
+    private final HostDirectory directory;
+    private final DiskGuard disk;
+    private final Map<UUID, Preload> open = new ConcurrentHashMap<>();
+    private volatile boolean closed;
+
+    PreloadTable(HostSettings config, HostDirectory directory, DiskGuard disk) {
+        this.config = config;
+        this.directory = directory;
+        this.disk = disk;
+    }
+
+    /** One that is under way goes on; one that failed begins anew, as does one behind a restart. */
+    void begin(ShardDescriptor descriptor) throws IOException {
+        UUID group = descriptor.groupId();
+        Preload before = open.get(group);
+        if (before != null && !before.hasEnded()) {
+            return;
+        }
+        end(group);
+        try {
+            StateStore store = config.stores().openToLoad(directory.live(group));
+            open.put(group, new Preload(descriptor, config.applications().apply(descriptor.application()), store));
+        } catch (StateStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        if (closed) {
+            end(group);
+        }
+    }
+
+    /**
+     * Applies what a restore has sent; empty if its shard is not being preloaded here. Blocking. A primary's leader, which names its epoch, is not
+     * heard: it would take the answer for a promise that its entries are durable.
+     */
+    public Optional<ShipAnswer> take(ShipRequest request) {
+        return open.values().stream()
+                .filter(preload -> request.epoch() == 0)
+                .filter(preload -> preload.descriptor().shard().equals(request.shard()))
+                .findFirst()
+                .map(preload -> take(preload, request));
+    }
+
+    /** The same for one life of the shard. */
+    public Optional<ShipAnswer> take(UUID group, ShipRequest request) {
+        return Optional.ofNullable(open.get(group)).map(preload -> take(preload, request));
+    }
+
+    private ShipAnswer take(Preload preload, ShipRequest request) {
+        return disk.isFull()
+                ? ShipAnswer.refused(RejectReason.DISK_FULL, disk.message())
+                : preload.take(request.record());
+    }
+
+    /**
+     * Makes durable what a shard was sent here. Blocking.
+     *
+     * @return a fingerprint, which is the same on members that have the same
+     */
+    public String seal(ShardDescriptor descriptor) throws IOException {
+        Preload preload = open.get(descriptor.groupId());
+        if (preload == null) {
+            throw new IOException("shard " + descriptor.shard() + " is not being preloaded here");
+        }
+        try {
+            return preload.seal(directory.firstState(descriptor.groupId()));
+        } catch (StateStoreException e) {
+            end(descriptor.groupId());
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Ends a preload, so that what it sealed stays as it is.
+     *
+     * @param fingerprint that the shard is founded on; empty if on nothing
+     * @throws IOException if it sealed anything else: this replica would differ from the others
+     */
+    void endWith(ShardDescriptor descriptor, Optional<String> fingerprint) throws IOException {
+        end(descriptor.groupId());
+        Optional<String> sealed = directory.firstState(descriptor.groupId()).fingerprint();
+        if (!sealed.equals(fingerprint)) {
+            throw new IOException("shard " + descriptor.shard() + " begins with the state "
+                    + fingerprint.orElse("that is empty") + ", and " + config.self() + " has " + sealed.orElse("none"));
+        }
+    }
+
+    /** Ends a preload of who joins instead: what it sealed stays only if the shard was founded on just that. */
+    void endKeeping(ShardDescriptor descriptor, Optional<String> fingerprint) throws IOException {
+        end(descriptor.groupId());
+        FirstState sealed = directory.firstState(descriptor.groupId());
+        if (fingerprint.isEmpty() || !fingerprint.equals(sealed.fingerprint())) {
+            sealed.delete();
+        }
+    }
+
+    /**
+     * Nothing if there is no such preload.
+     *
+     * @throws IOException if what is under way does not end within seconds; may be repeated
+     */
+    void end(UUID group) throws IOException {
+        Preload preload = open.get(group);
+        if (preload != null && !preload.close()) {
+            throw new IOException("shard " + preload.descriptor().shard()
+                    + " is still being written to; if that lasts, its application hangs: restart " + config.self());
+        }
+        open.remove(group);
+    }
+
+    /** A store that is still in use is closed by who uses it. */
+    void close() {
+        closed = true;
+        open.values().forEach(Preload::close);
+    }
+}

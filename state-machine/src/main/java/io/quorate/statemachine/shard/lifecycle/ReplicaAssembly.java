@@ -1,0 +1,51 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.shard.NodeContext;
+import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.CheckpointSchedule;
+import io.quorate.statemachine.shard.apply.EntryMarks;
+import io.quorate.statemachine.shard.apply.EntrySkips;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.apply.WitnessStore;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.log.CommittedLog;
+import io.quorate.statemachine.shard.log.MissingEntries;
+import io.quorate.statemachine.shard.log.SlotSegments;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.segment.LogIdentity;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** Puts together what serves a shard, when its engine is about to open its group. */
+record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext node) {
+    ShardLives.Served of(
+            ShardFile file, EntryMarks marks, MissingEntries others, Function<ReplicaDriver, ConsensusGroup> engine) {
+        ShardDescriptor descriptor = file.descriptor();
+        UUID group = descriptor.groupId();
+        ReplicaHealth health = new ReplicaHealth(descriptor.consensus());
+        LogIdentity identity = new LogIdentity(descriptor.cluster(), descriptor.shard(), descriptor.generation());
+        CommittedLog committed = new CommittedLog(
+                SlotSegments.onDisk(
+                        directory.committed(group), identity, node.executors().journals()),
+                others,
+                node.executors().journals(),
+                () -> node.reopen().accept(group));
+        AppliedState state = new AppliedState(
+                descriptor,
+                config.applications().apply(descriptor.application()),
+                descriptor.isWitness(config.self()) ? new WitnessStore.Factory() : config.stores(),
+                directory.live(group),
+                marks,
+                committed);
+        ReplicaDriver driver = new ReplicaDriver(state, health, config.kept().get());
+        driver.runAs(config.self().toString());
+        ShardReplica shard = new ShardReplica(driver, engine.apply(driver), committed, node);
+        driver.listen(shard);
+        return new ShardLives.Served(
+                shard,
+                driver,
+                new EntrySkips(driver, health, marks),
+                new CheckpointSchedule(config.checkpointInterval(), config.checkpointBytes(), System.nanoTime()));
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.store.Position;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes checkpoints of one shard's replica, and lets the engine's log behind them go. */
+final class ShardCheckpoints {
+    private static final Logger log = LoggerFactory.getLogger(ShardCheckpoints.class);
+
+    /** For the engine to look at its log. */
+    static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final ShardContext shard;
+    private final ReplicaDriver machine;
+
+    ShardCheckpoints(ShardContext shard, ReplicaDriver machine) {
+        this.shard = shard;
+        this.machine = machine;
+    }
+
+    /** As {@link io.quorate.statemachine.host.HostedShard#checkpoint}. */
+    CompletableFuture<Lsn> make(Duration timeout) {
+        return shard.group()
+                .prepareCheckpoint()
+                .thenApplyAsync(prepared -> makeNow(), shard.node().executors().background())
+                .thenCompose(position -> shard.group().compact(timeout).thenApply(nothing -> position.lsn()));
+    }
+
+    private Position makeNow() {
+        try {
+            long began = System.nanoTime();
+            long before = shard.state().checkpointIndex();
+            Position position = machine.checkpoint();
+            if (shard.state().isWitness()
+                    && position.index() <= before
+                    && shard.state().bytesSinceCheckpoint() > 0) {
+                log.warn(
+                        "[{}] this witness keeps its log from entry {} on for a voter that is behind or does not answer;"
+                                + " start that, or remove it ('quorate peers remove'), before this disk is full",
+                        shard.descriptor().shard(),
+                        position.index() + 1);
+            }
+            shard.metrics().checkpointed(System.nanoTime() - began);
+            return position;
+        } catch (IOException e) {
+            throw new UncheckedIOException(
+                    "checkpoint of shard " + shard.descriptor().shard() + " failed", e);
+        }
+    }
+}

@@ -1,0 +1,313 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.statemachine.shard.NodeContext;
+import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.apply.SkipMark;
+import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.shard.health.HaltedEntry;
+import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
+import io.quorate.statemachine.transport.EngineTransport;
+import io.quorate.topology.Generation;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Any number of shards in this process, on one port, each replicated by the engine that its descriptor names. Thread-safe. */
+public final class ShardHost implements ShardDirectory, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ShardHost.class);
+
+    /** The interval at which logs and applications are checked for progress. */
+    private static final long WATCH_SECONDS = 1;
+
+    /** The space that opening a shard may take on a disk that was full. */
+    private static final long REOPEN_BYTES = 16 << 20;
+
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
+
+    private final HostSettings settings;
+    private final HostDirectory directory;
+    private final Engines engines;
+    private final NodeExecutors executors;
+    private final GrpcPeerCalls peers;
+    private final EngineTransport transport;
+    private final DiskGuard disk;
+    private final PreloadTable preloads;
+    private final ShardLives lives;
+    private final SoleProcess alone;
+    private volatile Optional<PortEngine> port = Optional.empty();
+    private volatile boolean stopping;
+
+    /** Creates a host that serves nothing until {@link #start}. The caller closes it, also if the start fails. */
+    public ShardHost(HostSettings settings, PortEngine.Provider raft) throws IOException {
+        this.settings = settings;
+        Path root = HostDirectory.locate(settings.dataDirectory());
+        this.directory = new HostDirectory(root, settings.cluster());
+        this.engines = new Engines(Engines.discover(raft), directory, name -> new HostContext(this, name));
+        this.executors = NodeExecutors.create(settings.self().node().value());
+        this.peers = new GrpcPeerCalls(settings.cluster(), PEER_TIMEOUT, settings.connect());
+        this.transport = new EngineTransport(settings.cluster(), settings.connect());
+        this.disk = new DiskGuard(root, settings.diskReserveBytes());
+        this.preloads = new PreloadTable(settings, directory, disk);
+        this.lives = new ShardLives(
+                settings, directory, new AdmittedGroups(this::checkNotRefused, engines::of), preloads, this::serve);
+        this.alone = new SoleProcess(settings, lives, peers);
+    }
+
+    /**
+     * Opens what the data directory holds, and starts serving.
+     *
+     * @throws IOException if the directory is damaged or foreign, or the port is taken
+     */
+    public void start() throws IOException {
+        PortEngine raft = engines.startPort();
+        port = Optional.of(raft);
+        lives.read();
+        disk.look();
+        alone.check();
+        PeerService service = new PeerService(settings, lives, alone, executors, raft, () -> stopping);
+        raft.listen(List.of(GrpcPeerCalls.service(service), transport.service()));
+        lives.recover();
+        ScheduledExecutorService scheduler = executors.scheduler();
+        String self = "[" + settings.self() + "] ";
+        PeriodicWork.start(
+                scheduler, self + "periodic work", this::tick, settings.tick().toMillis(), TimeUnit.MILLISECONDS);
+        alone.start(scheduler);
+        PeriodicWork.start(
+                scheduler,
+                self + "the look whether shards move",
+                lives::watchProgress,
+                WATCH_SECONDS,
+                TimeUnit.SECONDS);
+        log.info("[{}] serves {} shards at {}", settings.self(), lives.all().size(), settings.address());
+    }
+
+    private void checkNotRefused() throws IOException {
+        alone.checkNotRefused();
+    }
+
+    private ShardLives.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
+        NodeContext node = new NodeContext(
+                settings.self(),
+                peers,
+                executors,
+                disk,
+                settings.chunks(),
+                settings.wallClock(),
+                settings.limits(),
+                lives::wantReopened);
+        UUID id = file.descriptor().groupId();
+        return new ReplicaAssembly(settings, directory, node)
+                .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
+    }
+
+    /** Returns the names of this node's engines. */
+    public Set<String> engines() {
+        return engines.names();
+    }
+
+    /** @throws IllegalArgumentException if this node lacks the shard's engine, or that engine refuses its members or options */
+    public void checkEngine(ShardDescriptor shard) {
+        engines.check(shard);
+    }
+
+    /**
+     * Begins to serve a new shard as one of its first members; may be repeated.
+     *
+     * @param firstState the fingerprint of the {@linkplain #preloads preloaded} state that it begins with, if any
+     */
+    public void found(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
+        alone.checkNotRefused();
+        engines.check(descriptor);
+        lives.found(descriptor, firstState);
+    }
+
+    /** Begins to serve an existing shard, empty and without a vote until its leader adds this node; may be repeated. */
+    public void join(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
+        alone.checkNotRefused();
+        engines.check(descriptor);
+        lives.join(descriptor, firstState);
+    }
+
+    /** Lets {@link #preloads} take what is shipped to a shard that is not bootstrapped yet; may be repeated. */
+    public void preload(ShardDescriptor descriptor) throws IOException {
+        alone.checkNotRefused();
+        engines.check(descriptor);
+        lives.preload(descriptor);
+    }
+
+    /** Returns the states that restored shards are to begin with. */
+    public PreloadTable preloads() {
+        return preloads;
+    }
+
+    /** Has this replica begin the first election of a new shard; does nothing if there has been one. */
+    public void leadFirst(UUID group) {
+        lives.find(group).ifPresent(hosted -> hosted.shard().group().campaign());
+    }
+
+    /** Closes and opens a shard's group. If that fails, it is tried again in the background. */
+    public void reopen(ShardId shard) throws IOException {
+        alone.checkNotRefused();
+        lives.reopen(shard);
+    }
+
+    /** Deletes this and earlier generations of a shard, and notes that even if it was never served; may be repeated. */
+    public void remove(ShardDescriptor descriptor) throws IOException {
+        lives.remove(descriptor);
+    }
+
+    /** Stops serving a shard and deletes its data, unless it is of a later generation; may be repeated. */
+    public void remove(ShardId shard, Generation last) throws IOException {
+        lives.remove(shard, last);
+    }
+
+    /**
+     * Promises durably that this replica does nothing with an entry until {@link #settleEntry}.
+     *
+     * @return the entry at which its application halted it, if any
+     * @throws SkipRefusedException if the entry may have been applied here, or the shard is not served here
+     */
+    public Optional<HaltedEntry> holdEntry(UUID group, Lsn lsn, int attempt) throws IOException {
+        return lives.holdEntry(group, lsn, attempt);
+    }
+
+    /** Returns the entry at which a replica is halted by its application or by a hold. */
+    public Optional<HaltedEntry> parkedEntry(UUID group) {
+        return lives.find(group).flatMap(hosted -> hosted.skips().parked());
+    }
+
+    /** Returns what a replica was told about single entries; nothing if it is not served. */
+    public Collection<SkipMark> entryMarks(UUID group) {
+        return lives.find(group).map(hosted -> hosted.skips().marks()).orElse(List.of());
+    }
+
+    /**
+     * Stores the decision on an entry, and lets a replica that was halted at it continue; may be repeated.
+     *
+     * @throws SkipRefusedException if the entry was applied here although it is to be skipped; the replica is halted permanently
+     */
+    public void settleEntry(UUID group, SkipMark mark) throws IOException {
+        lives.settleEntry(group, mark);
+    }
+
+    private void tick() {
+        long now = System.nanoTime();
+        disk.look();
+        for (ShardLives.Served hosted : lives.all()) {
+            hosted.shard().tick(now);
+            if (hosted.shard().ranOutOfSpace()) {
+                lives.wantReopened(hosted.shard().descriptor().groupId());
+            }
+            if (hosted.checkpoints().isDue(hosted.shard().bytesSinceCheckpoint(), now)) {
+                checkpoint(hosted);
+            }
+        }
+        if (disk.hasRoom(REOPEN_BYTES) && !alone.isRefused() && lives.beginsReopening(now)) {
+            executors.background().execute(lives::reopenWanted);
+        }
+    }
+
+    private void checkpoint(ShardLives.Served hosted) {
+        hosted.shard().checkpoint(ShardCheckpoints.PATIENCE).whenComplete((lsn, failure) -> {
+            if (failure != null) {
+                ShardId shard = hosted.shard().descriptor().shard();
+                log.warn("[{}/{}] checkpoint failed; tried again later", settings.self(), shard, failure);
+            }
+            hosted.checkpoints().finished(failure == null);
+        });
+    }
+
+    /** Tells other nodes that ask that this one is about to stop, so that none hands leadership to it. */
+    public void announceStop() {
+        stopping = true;
+    }
+
+    /** Asks another node whether it keeps serving; false if it is about to stop or does not answer within a second. */
+    public CompletableFuture<Boolean> stays(Peer peer) {
+        return peers.stays(peer.address()).exceptionally(silent -> false);
+    }
+
+    @Override
+    public Optional<HostedShard> find(ShardId shard) {
+        return all().stream()
+                .filter(hosted -> hosted.descriptor().shard().equals(shard))
+                .findFirst();
+    }
+
+    @Override
+    public Collection<HostedShard> all() {
+        return lives.all().stream().map(hosted -> (HostedShard) hosted.shard()).toList();
+    }
+
+    HostSettings settings() {
+        return settings;
+    }
+
+    HostDirectory directory() {
+        return directory;
+    }
+
+    ShardLives lives() {
+        return lives;
+    }
+
+    GrpcPeerCalls peers() {
+        return peers;
+    }
+
+    EngineTransport transport() {
+        return transport;
+    }
+
+    NodeExecutors executors() {
+        return executors;
+    }
+
+    /** Refuses new appends, waits for those in consensus, closes the engines and the port, and answers all that still waits. */
+    @Override
+    public void close() throws IOException {
+        stopping = true;
+        lives.all().forEach(hosted -> hosted.shard().close());
+        ClosingGroups.awaitAnswers(
+                lives.all().stream().map(ShardLives.Served::shard).toList());
+        try {
+            closeEngines();
+        } finally {
+            lives.all().forEach(hosted -> hosted.shard().abandon());
+            preloads.close();
+            peers.close();
+            executors.close();
+        }
+    }
+
+    private void closeEngines() throws IOException {
+        try {
+            engines.closeOthers();
+        } finally {
+            transport.close();
+            if (port.isPresent()) {
+                port.get().close();
+            }
+        }
+    }
+}

@@ -1,0 +1,442 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.shard.apply.CheckpointSchedule;
+import io.quorate.statemachine.shard.apply.EntryMarks;
+import io.quorate.statemachine.shard.apply.EntrySkips;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.apply.SkipMark;
+import io.quorate.statemachine.shard.apply.SkipRefusedException;
+import io.quorate.statemachine.shard.health.HaltedEntry;
+import io.quorate.topology.Generation;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ConsensusEngine;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The lives of shards on this node: which are served, how one begins, ends, and is opened again. Each step is in the shard's file
+ * before it is done, so that a crash in between is resumed. A shard has one life at a time here. Thread-safe; one change at a time,
+ * and each blocks.
+ */
+final class ShardLives {
+    private static final Logger log = LoggerFactory.getLogger(ShardLives.class);
+
+    /** A shard that is served: what belongs to it ends with it. */
+    record Served(ShardReplica shard, ReplicaDriver driver, EntrySkips skips, CheckpointSchedule checkpoints) {}
+
+    private final HostSettings config;
+    private final HostDirectory directory;
+    private final AdmittedGroups groups;
+    private final PreloadTable preloads;
+    private final BiFunction<ShardFile, Function<ReplicaDriver, ConsensusGroup>, Served> makes;
+    /** By group: made when its engine attaches it. */
+    private final Map<UUID, Served> served = new ConcurrentHashMap<>();
+
+    private final Map<UUID, ShardFile> files = new ConcurrentHashMap<>();
+    private final Reopening reopening = new Reopening();
+    private final Reopening.Groups reopened = new Reopening.Groups() {
+        @Override
+        public Optional<String> open(UUID group) {
+            return tryToReopen(group);
+        }
+
+        @Override
+        public void failed(UUID group, String cause, Duration untilNextTry) {
+            log.warn(
+                    "[{}/{}] cannot be opened anew, tried again in {} s and then less and less often: {}",
+                    config.self(),
+                    nameOf(group),
+                    untilNextTry.toSeconds(),
+                    cause);
+        }
+    };
+
+    /** @param makes what serves a shard, when its engine is about to open its group */
+    ShardLives(
+            HostSettings config,
+            HostDirectory directory,
+            AdmittedGroups groups,
+            PreloadTable preloads,
+            BiFunction<ShardFile, Function<ReplicaDriver, ConsensusGroup>, Served> makes) {
+        this.config = config;
+        this.directory = directory;
+        this.groups = groups;
+        this.preloads = preloads;
+        this.makes = makes;
+    }
+
+    /** Reads what is to be served; before any group is opened. */
+    void read() throws IOException {
+        directory
+                .read(groups.engines())
+                .forEach(file -> files.put(file.descriptor().groupId(), file));
+    }
+
+    ShardFile file(UUID group) {
+        ShardFile file = files.get(group);
+        if (file == null) {
+            throw directory.noShardFile(group);
+        }
+        return file;
+    }
+
+    /** An engine asks for the replica of a group that it opens. */
+    ReplicaDriver attach(UUID group, Function<ReplicaDriver, ConsensusGroup> create) {
+        Served fresh = makes.apply(file(group), create);
+        served.put(group, fresh);
+        return fresh.driver();
+    }
+
+    /** Returns the engine that replicates a shard. */
+    ConsensusEngine engine(ShardDescriptor shard) throws IOException {
+        return groups.engines().of(shard);
+    }
+
+    Optional<Served> find(UUID group) {
+        return Optional.ofNullable(served.get(group));
+    }
+
+    /** Of the shards that this node has, whether opened or not. */
+    Collection<ShardDescriptor> descriptors() {
+        return files.values().stream()
+                .filter(file -> file.state() == ShardFile.State.OPEN || file.state() == ShardFile.State.CREATING)
+                .map(ShardFile::descriptor)
+                .toList();
+    }
+
+    Collection<Served> all() {
+        return served.values();
+    }
+
+    /** Members of all served shards but this node. */
+    Set<Peer> otherPeers() {
+        return all().stream()
+                .flatMap(hosted -> hosted.shard().group().peers().stream())
+                .filter(peer -> !peer.id().equals(config.self()))
+                .collect(Collectors.toSet());
+    }
+
+    /** Looks whether logs and applications move. Called about once a second, by one thread. */
+    void watchProgress() {
+        long now = System.nanoTime();
+        for (Served hosted : served.values()) {
+            try {
+                hosted.shard().watch(now);
+            } catch (RuntimeException e) {
+                log.debug("[{}] a shard that is being closed cannot be looked at", config.self(), e);
+            }
+        }
+    }
+
+    /** Opens the groups that are not open yet, and resumes what a crash interrupted; once the port is open. */
+    synchronized void recover() throws IOException {
+        for (ShardDescriptor shard : descriptors()) {
+            ShardFile file = files.get(shard.groupId());
+            ConsensusEngine engine = engine(shard);
+            if (!engine.holds(shard.groupId())) {
+                continue; // CREATING: whoever creates it asks again
+            }
+            if (!served.containsKey(shard.groupId())) {
+                addGroup(file);
+            } else if (file.founds() && engine instanceof PortEngine port && port.isUnconfigured(shard.groupId())) {
+                // crashed before its first configuration entry: Ratis forgot the members, the vote is kept
+                reopen(file);
+            }
+        }
+    }
+
+    /** As {@link ShardHost#reopen}. */
+    synchronized void reopen(ShardId shard) throws IOException {
+        for (ShardFile file : lives(shard)) {
+            if (file.state() == ShardFile.State.OPEN) {
+                reopen(file);
+            }
+        }
+    }
+
+    /** Where it fails, it is tried again until it works: nobody else would, and the shard would stay closed until a restart. */
+    private void reopen(ShardFile file) throws IOException {
+        UUID group = file.descriptor().groupId();
+        Served before = served.get(group);
+        reopening.done(group);
+        try {
+            if (before != null) {
+                close(group, before);
+            }
+            directory.checkHeld(file, engine(file.descriptor()));
+            addGroup(file);
+        } catch (IOException | RuntimeException e) {
+            reopening.want(group);
+            throw e;
+        }
+    }
+
+    /** Closes a shard's group and answers whoever waits for it. */
+    private void close(UUID group, Served hosted) throws IOException {
+        hosted.shard().close();
+        engine(hosted.shard().descriptor()).close(group);
+        hosted.shard().abandon();
+    }
+
+    /** From now on a shard is to be opened anew, until that works; may be repeated. */
+    void wantReopened(UUID group) {
+        reopening.want(group);
+    }
+
+    /** True if the caller shall now call {@link #reopenWanted}, on a thread that may block. */
+    boolean beginsReopening(long nowNanos) {
+        return reopening.begins(nowNanos);
+    }
+
+    void reopenWanted() {
+        reopening.tryDue(reopened);
+    }
+
+    private String nameOf(UUID group) {
+        return Optional.ofNullable(files.get(group))
+                .map(file -> file.descriptor().shard().value())
+                .orElse(group.toString());
+    }
+
+    /** Opens what ran out of space, must not lead, or could not be opened; says why if it must be tried again. */
+    private synchronized Optional<String> tryToReopen(UUID group) {
+        ShardFile file = files.get(group);
+        if (file == null || file.state() != ShardFile.State.OPEN) {
+            return Optional.empty();
+        }
+        try {
+            reopen(file);
+            log.info("[{}/{}] opened anew", config.self(), file.descriptor().shard());
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            return Optional.of(e.toString());
+        }
+    }
+
+    /** As {@link ShardHost#holdEntry}. */
+    synchronized Optional<HaltedEntry> holdEntry(UUID group, Lsn lsn, int attempt) throws IOException {
+        Served shard = served.get(group);
+        if (shard == null) {
+            throw new SkipRefusedException("does not serve it", true);
+        }
+        return shard.skips().hold(lsn, attempt);
+    }
+
+    /** As {@link ShardHost#settleEntry}. */
+    synchronized void settleEntry(UUID group, SkipMark mark) throws IOException {
+        Served shard = served.get(group);
+        if (shard == null) {
+            marks(group).put(mark);
+        } else if (shard.skips().settle(mark)) {
+            log.info(
+                    "[{}/{}] goes on: entry {} is {}",
+                    config.self(),
+                    files.get(group).descriptor().shard(),
+                    mark.lsn(),
+                    mark.state());
+            reopen(files.get(group));
+        }
+    }
+
+    /** What this replica was told about single entries. */
+    EntryMarks marks(UUID group) {
+        try {
+            return EntryMarks.open(directory.marks(group));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the marks of group " + group + " cannot be read", e);
+        }
+    }
+
+    /** As {@link ShardHost#preload}. */
+    synchronized void preload(ShardDescriptor descriptor) throws IOException {
+        OfferedShards.check(config, descriptor);
+        checkMayFound(descriptor);
+        if (!files.containsKey(descriptor.groupId())) {
+            endOtherLives(descriptor);
+            note(new ShardFile(descriptor, ShardFile.State.PRELOADING, false, Optional.empty()));
+        }
+        if (hasBegun(descriptor)) {
+            throw new IOException("shard " + descriptor.shard() + " has begun here already");
+        }
+        preloads.begin(descriptor);
+    }
+
+    /** As {@link ShardHost#found(ShardDescriptor, Optional)}. */
+    synchronized void found(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
+        checkMayFound(descriptor);
+        if (!hasBegun(descriptor)) {
+            preloads.endWith(descriptor, firstState);
+        }
+        open(descriptor, true);
+    }
+
+    private boolean hasBegun(ShardDescriptor descriptor) {
+        ShardFile known = files.get(descriptor.groupId());
+        return known != null && known.state() != ShardFile.State.PRELOADING;
+    }
+
+    private void checkMayFound(ShardDescriptor descriptor) throws IOException {
+        ShardFile known = files.get(descriptor.groupId());
+        OfferedShards.checkFounder(config, descriptor);
+        if (known != null && (known.state() == ShardFile.State.REMOVING || known.state() == ShardFile.State.REMOVED)) {
+            throw new IOException(config.self() + " was removed from shard " + descriptor.shard() + " generation "
+                    + descriptor.generation() + " and cannot found it again; add it as a peer");
+        }
+    }
+
+    private void note(ShardFile file) throws IOException {
+        directory.write(file);
+        files.put(file.descriptor().groupId(), file);
+    }
+
+    /** As {@link ShardHost#join(ShardDescriptor, Optional)}. */
+    synchronized void join(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
+        if (!hasBegun(descriptor)) {
+            preloads.endKeeping(descriptor, firstState);
+        }
+        open(descriptor, false);
+    }
+
+    private void open(ShardDescriptor descriptor, boolean founds) throws IOException {
+        OfferedShards.check(config, descriptor);
+        ShardFile known = files.get(descriptor.groupId());
+        if (known != null && (known.state() == ShardFile.State.OPEN || known.state() == ShardFile.State.CREATING)) {
+            OfferedShards.checkSameKind(config, known.descriptor(), descriptor);
+        }
+        if (known != null && known.state() == ShardFile.State.OPEN) {
+            if (!served.containsKey(descriptor.groupId())) {
+                reopen(known); // its removal broke off before anything was deleted
+            }
+            return;
+        }
+        if (known != null && known.state() == ShardFile.State.REMOVING) {
+            remove(known); // broke off: what it left is no beginning for the next
+            known = files.get(descriptor.groupId());
+        }
+        Optional<PastVotes> memory = Optional.ofNullable(known).flatMap(ShardFile::memory);
+        if (memory.filter(PastVotes::isLost).isPresent()) {
+            throw new IOException(config.self() + " was removed from shard " + descriptor.shard()
+                    + " when what it had promised there could not be read any more: it cannot come back under its identity;"
+                    + " wipe its data directory and add it as a new peer");
+        }
+        engine(descriptor); // an engine that cannot start leaves no file
+        endOtherLives(descriptor);
+        boolean resumed = known != null && known.state() == ShardFile.State.CREATING;
+        ShardFile file = new ShardFile(descriptor, ShardFile.State.CREATING, resumed ? known.founds() : founds, memory);
+        UUID group = descriptor.groupId();
+        note(file);
+        if (!served.containsKey(group)) {
+            if (!(engine(descriptor) instanceof PortEngine)) {
+                directory.firstState(group).moveCheckpointTo(directory.checkpoints(group));
+            }
+            addGroup(file);
+        }
+        note(file.withState(ShardFile.State.OPEN));
+        log.info(
+                "[{}/{}] {}, group {}",
+                config.self(),
+                descriptor.shard(),
+                file.founds() ? "founded" : "waits to be added",
+                group);
+    }
+
+    /** A shard has one life at a time: what is left here of an earlier one goes before a later one begins, and does not come back. */
+    private void endOtherLives(ShardDescriptor descriptor) throws IOException {
+        for (ShardFile other : lives(descriptor.shard())) {
+            int age = other.descriptor().generation().compareTo(descriptor.generation());
+            if (age > 0) {
+                throw new IOException("shard " + descriptor.shard() + " has come to generation "
+                        + other.descriptor().generation() + " here; generation " + descriptor.generation()
+                        + " is over");
+            } else if (age < 0) {
+                remove(other);
+                files.remove(other.descriptor().groupId());
+            }
+        }
+    }
+
+    private List<ShardFile> lives(ShardId shard) {
+        return files.values().stream()
+                .filter(file -> file.descriptor().shard().equals(shard))
+                .toList();
+    }
+
+    /** Where it fails, what was served before stays: a closed replica that says what is wrong with it, or nothing. */
+    private void addGroup(ShardFile file) throws IOException {
+        UUID group = file.descriptor().groupId();
+        Served before = served.get(group);
+        try {
+            groups.open(file);
+        } catch (IOException | RuntimeException e) {
+            Served unopened = served.get(group);
+            served.compute(group, (key, made) -> before);
+            if (unopened != null && unopened != before) {
+                unopened.shard().close();
+                unopened.shard().abandon();
+            }
+            throw e;
+        }
+    }
+
+    /** As {@link ShardHost#remove(ShardId, Generation)}. */
+    synchronized void remove(ShardId shard, Generation last) throws IOException {
+        for (ShardFile file : lives(shard)) {
+            if (file.descriptor().generation().compareTo(last) <= 0) {
+                remove(file);
+            }
+        }
+    }
+
+    /** As {@link ShardHost#remove(ShardDescriptor)}. */
+    synchronized void remove(ShardDescriptor descriptor) throws IOException {
+        remove(descriptor.shard(), descriptor.generation());
+        boolean noted = lives(descriptor.shard()).stream()
+                .anyMatch(file -> file.descriptor().generation().compareTo(descriptor.generation()) >= 0);
+        if (!noted) {
+            endOtherLives(descriptor);
+            note(new ShardFile(descriptor, ShardFile.State.REMOVED, false, Optional.empty()));
+        }
+    }
+
+    /** What this peer promised in the group is remembered before anything is deleted. */
+    private void remove(ShardFile file) throws IOException {
+        if (file.state() == ShardFile.State.REMOVED) {
+            return;
+        }
+        UUID group = file.descriptor().groupId();
+        preloads.end(group);
+        Served hosted = served.get(group);
+        if (hosted != null) {
+            close(group, hosted);
+            served.remove(group);
+        }
+        ConsensusEngine engine = engine(file.descriptor());
+        ShardFile removing = file;
+        if (file.state() != ShardFile.State.REMOVING) {
+            if (engine instanceof PortEngine port) {
+                removing = file.remembering(port.votes(group, file.memory()));
+            }
+            removing = removing.withState(ShardFile.State.REMOVING);
+            note(removing);
+        }
+        files.put(group, directory.delete(removing, engine));
+        log.info("[{}/{}] removed", config.self(), file.descriptor().shard());
+    }
+}

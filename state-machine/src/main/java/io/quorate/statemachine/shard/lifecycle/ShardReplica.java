@@ -1,0 +1,348 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import com.codahale.metrics.MetricRegistry;
+import io.quorate.statemachine.host.AppendListener;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.host.ShardShipping;
+import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.host.VersionSurvey;
+import io.quorate.statemachine.shard.NodeContext;
+import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.GroupEvents;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.batch.PendingBatch;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.health.ShardMetrics;
+import io.quorate.statemachine.shard.log.ColdEntries;
+import io.quorate.statemachine.shard.log.CommittedLog;
+import io.quorate.statemachine.shard.log.LogTailer;
+import io.quorate.statemachine.shard.log.ShardSlots;
+import io.quorate.statemachine.shard.read.PrimaryWatch;
+import io.quorate.statemachine.shard.read.ShardReads;
+import io.quorate.statemachine.shard.standby.LogShipping;
+import io.quorate.statemachine.shard.write.ShardAppends;
+import io.quorate.statemachine.shard.write.SystemAppends;
+import io.quorate.statemachine.shard.write.VersionAgreement;
+import io.quorate.statemachine.store.StateDigest;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogSlice;
+import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.Membership;
+import io.quorate.wal.log.Ordering;
+import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.slot.SlotCommand;
+import io.quorate.wal.stripe.StripeCommand;
+import io.quorate.wal.stripe.StripedObjects.Listing;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** One shard's replica: the write path, the reads and the operator's calls, over one consensus group. Thread-safe. */
+final class ShardReplica implements HostedShard, GroupEvents {
+    private final ShardContext context;
+    private final ShardDescriptor descriptor;
+    private final NodeContext shared;
+    private final ConsensusGroup group;
+    private final AppliedState state;
+    private final ReplicaHealth health;
+    private final ShardMetrics metrics;
+    private final ShardAppends appends;
+    private final ShardReads reads;
+    private final ShardCheckpoints checkpoints;
+    private final VersionAgreement agreement;
+    private final CommittedLog committed;
+    private final SystemAppends system;
+    private final ShardSlots slots;
+    private final LogTailer tailer;
+    private final LogShipping shipping;
+    private final StandstillWatch standstill;
+
+    ShardReplica(ReplicaDriver driver, ConsensusGroup group, CommittedLog committed, NodeContext shared) {
+        this.state = driver.state();
+        this.descriptor = state.descriptor();
+        this.shared = shared;
+        this.group = group;
+        this.health = driver.health();
+        this.metrics = new ShardMetrics(descriptor.shard());
+        metrics.gauge("sessions", () -> state.facts().openSessions());
+        this.context = new ShardContext(descriptor, group, state, health, metrics, shared);
+        this.appends = new ShardAppends(context);
+        PrimaryWatch primary = new PrimaryWatch(System::nanoTime, new SecureRandom());
+        this.reads = new ShardReads(context, primary);
+        this.checkpoints = new ShardCheckpoints(context, driver);
+        this.committed = committed;
+        this.system = new SystemAppends(state, appends);
+        ColdEntries cold = new ColdEntries(
+                descriptor.groupId(),
+                () -> state.facts().objects(),
+                shared.chunks(),
+                shared.executors().cold());
+        this.slots = new ShardSlots(descriptor.shard().value(), state, committed, cold, system);
+        committed.segments().fsyncs().ifPresent(timer -> metrics.add("slot.fsync", timer));
+        metrics.gauge("slots", () -> state.facts().slots().size());
+        metrics.gauge("slots.invalidated", slots::invalidated);
+        metrics.gauge("slot.lag.entries", () -> slots.most(SlotStatus::lagEntries));
+        metrics.gauge("slot.held.bytes", () -> slots.most(SlotStatus::heldBytes));
+        this.tailer =
+                new LogTailer(group, state, committed, cold, shared.executors().readers());
+        this.shipping = new LogShipping(context, appends, tailer, slots, primary, system);
+        this.standstill = new StandstillWatch(context, this::parked, this::healed);
+        this.agreement = new VersionAgreement(context);
+    }
+
+    ConsensusGroup group() {
+        return group;
+    }
+
+    @Override
+    public ShardDescriptor descriptor() {
+        return descriptor;
+    }
+
+    @Override
+    public Ordering ordering() {
+        return Ordering.TOTAL;
+    }
+
+    @Override
+    public void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
+        appends.appendAll(records, concern, timeout, listener);
+    }
+
+    @Override
+    public CompletableFuture<LogSlice> tail(Lsn from, SliceLimits limits, Duration wait) {
+        return tailer.applied(from, limits, System.nanoTime() + wait.toNanos());
+    }
+
+    @Override
+    public ShardShipping shipping() {
+        return shipping;
+    }
+
+    @Override
+    public CompletableFuture<VersionSurvey> surveyVersions() {
+        return agreement.survey();
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> raiseVersions(LogVersions wanted, Duration timeout) {
+        Optional<Rejected> refusal = appends.refusal();
+        return refusal.isPresent()
+                ? CompletableFuture.completedFuture(refusal.get())
+                : agreement.raise(wanted, record -> appends.appendInternal(record, timeout));
+    }
+
+    @Override
+    public void committed(PendingBatch batch, List<AppendOutcome> outcomes, long term, long index) {
+        appends.committed(batch, outcomes, term, index);
+    }
+
+    @Override
+    public CompletableFuture<Lsn> readBarrier(ReadConsistency consistency, Duration timeout) {
+        return reads.readBarrier(consistency, timeout);
+    }
+
+    @Override
+    public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
+        return reads.query(query, consistency, timeout);
+    }
+
+    /** As {@link ShardReads#confirmedIndex}. */
+    CompletableFuture<Long> confirmedIndex() {
+        return reads.confirmedIndex();
+    }
+
+    /** Returns the versions that this replica can apply. */
+    VersionSupport support() {
+        return state.support();
+    }
+
+    /** As {@link ShardSlots#read}. */
+    List<LogEntry> entriesForSlots(Lsn from, boolean wholeSegment) {
+        return slots.read(from, wholeSegment);
+    }
+
+    @Override
+    public List<SlotStatus> slots() {
+        return slots.all();
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> changeSlot(SlotCommand command, Duration timeout) {
+        return slots.change(command, timeout);
+    }
+
+    @Override
+    public Listing objects() {
+        return state.facts().objects();
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> changeObject(StripeCommand command, Duration timeout) {
+        LogRecord record = LogRecord.sessionless(EntryKind.STRIPE, command.encode());
+        return system.append(record, VersionSupport.STRIPES, "striped objects", timeout);
+    }
+
+    @Override
+    public CompletableFuture<StateDigest> digest() {
+        return CompletableFuture.supplyAsync(
+                state.reader()::digest, shared.executors().background());
+    }
+
+    @Override
+    public CompletableFuture<Lsn> checkpoint(Duration timeout) {
+        return checkpoints.make(timeout);
+    }
+
+    @Override
+    public void applied(long nanos) {
+        metrics.applied(nanos);
+    }
+
+    @Override
+    public boolean isIdle() {
+        return appends.batcher().isIdle();
+    }
+
+    /** Nothing is in consensus that will still be answered. */
+    boolean hasAnswered() {
+        return isIdle() || health.problem().isPresent() || context.isClosed();
+    }
+
+    @Override
+    public MetricRegistry metrics() {
+        return metrics.registry();
+    }
+
+    /** True if it stopped for lack of room on its disk and nothing else. */
+    boolean ranOutOfSpace() {
+        return health.ranOutOfSpace();
+    }
+
+    /** Bytes applied since the last checkpoint. */
+    long bytesSinceCheckpoint() {
+        return state.bytesSinceCheckpoint();
+    }
+
+    /** Called every few milliseconds. */
+    void tick(long nowNanos) {
+        appends.expire(nowNanos);
+        reads.expire(nowNanos);
+    }
+
+    /** Called about once a second, by one thread. */
+    void watch(long nowNanos) {
+
+        standstill.look(nowNanos);
+        if (context.leads()) {
+            slots.invalidateGreedy();
+        }
+    }
+
+    /** This process must not take part in anything: another one is the peer that it runs as. The group is closed by who says so. */
+    void refuse(String why) {
+        health.refuse(why);
+    }
+
+    /** This replica leads and has applied what earlier leaders committed. */
+    @Override
+    public void leaderReady() {
+        appends.leaderReady();
+    }
+
+    /** What cannot be applied or logged here may well be elsewhere: this replica neither leads nor campaigns until it is healed. */
+    @Override
+    public void parked() {
+        group.setElectable(false);
+    }
+
+    @Override
+    public void healed() {
+        group.setElectable(true);
+    }
+
+    @Override
+    public void leaderLost() {
+        appends.leaderLost();
+    }
+
+    @Override
+    public CompletableFuture<Void> pauseProposals() {
+        return appends.batcher().hold();
+    }
+
+    @Override
+    public void resumeProposals() {
+        appends.resume();
+    }
+
+    @Override
+    public LogStatus status() {
+        List<Peer> peers = group.peers();
+        return new LogStatus(
+                shared.self(),
+                group.leader().map(Peer::id),
+                group.epoch(),
+                new Lsn(state.appliedLsn().value()),
+                state.appliedIndex().value(),
+                group.announcedCommit(),
+                group.progress().receivedBytes(),
+                peers,
+                state.facts().versions(),
+                problem(peers));
+    }
+
+    private Optional<String> problem(List<Peer> peers) {
+        return health.problem()
+                .or(committed::problem)
+                .or(group::problem)
+                .or(() -> miscast(peers))
+                .or(() -> context.isClosed() ? Optional.of(context.closed()) : Optional.empty())
+                .or(() -> shared.disk().isFull() ? Optional.of(shared.disk().message()) : Optional.empty())
+                .or(state.facts().standing()::problem)
+                .or(group::followerProblem);
+    }
+
+    private Optional<String> miscast(List<Peer> peers) {
+        return peers.stream()
+                .filter(peer -> peer.id().equals(shared.self()) && peer.role().holdsData() == state.isWitness())
+                .findFirst()
+                .map(peer -> "is a " + peer.role()
+                        + " for the others, and was not opened as one; remove it and add it again");
+    }
+
+    @Override
+    public Membership membership() {
+        return group.membership();
+    }
+
+    /** Stops taking appends and queries, and interrupts those that are being answered; the group is closed by its host. */
+    @Override
+    public void close() {
+        appends.close();
+        reads.close();
+        health.close();
+    }
+
+    /** After the group closed: answers the callers that still wait. */
+    void abandon() {
+        appends.abandon();
+    }
+}

@@ -1,0 +1,43 @@
+package io.quorate.statemachine.shard.log;
+
+import io.quorate.wal.log.LogEntry;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Applied entries that wait to be written, without a hole between them. Not thread-safe. */
+final class EntryQueue {
+    private List<LogEntry> entries = new ArrayList<>();
+    private long bytes;
+
+    void add(List<LogEntry> more) {
+        entries.addAll(more);
+        for (LogEntry entry : more) {
+            bytes += entry.record().length();
+        }
+    }
+
+    /** All of them, which are gone then. */
+    List<LogEntry> take() {
+        List<LogEntry> taken = entries;
+        clear();
+        return taken;
+    }
+
+    void clear() {
+        entries = new ArrayList<>();
+        bytes = 0;
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** LSN of the first one, or what is given if there is none. */
+    long firstOr(long none) {
+        return entries.isEmpty() ? none : entries.get(0).lsn().value();
+    }
+}

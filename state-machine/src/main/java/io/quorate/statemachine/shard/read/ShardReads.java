@@ -1,0 +1,233 @@
+package io.quorate.statemachine.shard.read;
+
+import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.concurrent.SharedRounds;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.StateReader;
+import io.quorate.statemachine.shard.apply.WitnessStore;
+import io.quorate.topology.Peer;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The reads of one shard's replica: waits until the consistency that is asked for holds, then asks the application, on threads that
+ * nothing else waits for. Thread-safe.
+ */
+public final class ShardReads {
+    /** A linearizable read that waits for a round of the probe. */
+    private record WaitingRead(long deadlineNanos, CompletableFuture<Long> index) {}
+
+    private static final long NEVER = Long.MIN_VALUE;
+
+    private final ShardContext shard;
+    private final AppliedState state;
+    private final SharedRounds probe;
+    /** Of the leader, where this replica does not lead. */
+    private final SharedRounds questions = SharedRounds.of(this::askLeader, nanos -> {});
+
+    private final PrimaryWatch primary;
+    private final QueryRunner queries;
+    private final Set<WaitingRead> waitingReads = ConcurrentHashMap.newKeySet();
+    /** Monotonic time at which a linearizable barrier began that this replica has caught up with; NEVER before the first. */
+    private final AtomicLong freshAsOfNanos = new AtomicLong(NEVER);
+
+    public ShardReads(ShardContext shard, PrimaryWatch primary) {
+        this.primary = primary;
+        this.shard = shard;
+        this.state = shard.state();
+        this.probe = SharedRounds.of(shard.group()::readIndex, shard.metrics()::probed);
+        this.queries = new QueryRunner(
+                shard.descriptor().shard(),
+                state.reader()::query,
+                shard.node().executors().queries(),
+                NodeExecutors.queriesOfAShard());
+    }
+
+    /** As {@link io.quorate.statemachine.host.HostedShard#query}. */
+    public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        CompletableFuture<QueryResult> answer = new CompletableFuture<>();
+        readBarrier(consistency, deadline).whenComplete((lsn, failure) -> {
+            if (failure == null) {
+                queries.ask(query, deadline, answer);
+            } else {
+                answer.completeExceptionally(Completions.cause(failure));
+            }
+        });
+        return answer;
+    }
+
+    /** As {@link io.quorate.wal.log.ReplicatedLog#readBarrier}. */
+    public CompletableFuture<Lsn> readBarrier(ReadConsistency consistency, Duration timeout) {
+        return readBarrier(consistency, System.nanoTime() + timeout.toNanos());
+    }
+
+    private CompletableFuture<Lsn> readBarrier(ReadConsistency consistency, long deadlineNanos) {
+        CompletableFuture<Void> barrier;
+        try {
+            barrier = barrier(consistency, deadlineNanos);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<Lsn> reached =
+                barrier.thenApply(nothing -> new Lsn(state.appliedLsn().value()));
+        if (reached.isDone() && !reached.isCompletedExceptionally()) { // as most are: nothing more is made for them
+            return reached;
+        }
+        return reached.exceptionallyCompose(this::readFailure);
+    }
+
+    private CompletableFuture<Lsn> readFailure(Throwable failure) {
+        Throwable cause = Completions.cause(failure);
+        if (cause instanceof ReadUnavailableException unavailable) {
+            return CompletableFuture.failedFuture(unavailable);
+        }
+        RejectReason reason = cause instanceof TimeoutException ? RejectReason.DEADLINE : RejectReason.UNAVAILABLE;
+        return CompletableFuture.failedFuture(new ReadUnavailableException(
+                reason, "shard " + shard.descriptor().shard() + " cannot serve this read: " + cause));
+    }
+
+    private CompletableFuture<Void> barrier(ReadConsistency consistency, long deadlineNanos) {
+        if (state.isWitness()) {
+            throw StateReader.unavailable(WitnessStore.NO_DATA);
+        }
+        if (consistency instanceof ReadConsistency.Eventual) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (consistency instanceof ReadConsistency.Session session) {
+            return applied(session.atLeast(), deadlineNanos);
+        }
+        if (consistency instanceof ReadConsistency.BoundedStaleness bounded) {
+            if (state.facts().standing().standby()) {
+                return asStandby(bounded);
+            }
+            long fresh = freshAsOfNanos.get();
+            boolean within = fresh != NEVER
+                    && System.nanoTime() - fresh <= bounded.bound().toNanos();
+            return within ? CompletableFuture.completedFuture(null) : linearizable(deadlineNanos);
+        }
+        if (consistency instanceof ReadConsistency.Linearizable) {
+            return linearizable(deadlineNanos);
+        }
+        throw new AssertionError("unhandled: " + consistency);
+    }
+
+    private CompletableFuture<Void> applied(Lsn lsn, long deadlineNanos) {
+        CompletableFuture<Void> applied = state.appliedLsn().await(lsn.value(), deadlineNanos);
+        if (!applied.isDone() && !shard.leads()) {
+            questions.join(); // not for its answer: a leader that is asked holds nothing back
+        }
+        return applied;
+    }
+
+    /** What the primary has is not known here, but how long ago all of it was here may be. */
+    private CompletableFuture<Void> asStandby(ReadConsistency.BoundedStaleness bounded) {
+        String name = "shard " + shard.descriptor().shard() + " is a standby";
+        if (state.facts().standing().succeeded()) { // it never hears of a primary again; a router looks for the others
+            throw new ReadUnavailableException(RejectReason.STANDBY, name + ", and its keys went to others");
+        }
+        if (!shard.leads()) {
+            throw new ReadUnavailableException(
+                    RejectReason.NOT_LEADER, name + ", and only its leader knows how old it is");
+        }
+        primary.applied(state.appliedLsn().value());
+        Optional<Duration> staleness = primary.staleness();
+        if (staleness.filter(age -> age.compareTo(bounded.bound()) <= 0).isEmpty()) {
+            throw new ReadUnavailableException(
+                    RejectReason.UNAVAILABLE,
+                    name + ", and "
+                            + staleness
+                                    .map(age -> "may be " + age.toMillis() + " ms old")
+                                    .orElse("has not heard from its primary")
+                            + ", more than " + bounded.bound().toMillis() + " ms");
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private CompletableFuture<Void> linearizable(long deadlineNanos) {
+        long began = System.nanoTime();
+        CompletableFuture<Void> caughtUp = bounded(readIndex(), deadlineNanos)
+                .thenCompose(index -> state.appliedIndex().await(index, deadlineNanos));
+        return caughtUp.thenRun(this::checkPrimary)
+                .thenRun(() -> freshAsOfNanos.accumulateAndGet(
+                        began, (known, seen) -> known == NEVER || seen - known > 0 ? seen : known));
+    }
+
+    /** Only a replica that has caught up knows: the shard may have been promoted, or demoted, just before the read. */
+    private void checkPrimary() {
+        if (state.facts().standing().standby()) {
+            throw new ReadUnavailableException(
+                    RejectReason.STANDBY,
+                    "shard " + shard.descriptor().shard()
+                            + " is a standby, which may lack what its primary has acknowledged; ask for bounded staleness or less");
+        }
+    }
+
+    /** A round of the probe is shared by many reads, and may last longer than the deadline of one. */
+    private CompletableFuture<Long> bounded(CompletableFuture<Long> round, long deadlineNanos) {
+        if (round.isDone()) {
+            return round;
+        }
+        WaitingRead read = new WaitingRead(deadlineNanos, new CompletableFuture<>());
+        waitingReads.add(read);
+        round.whenComplete((index, failure) -> {
+            waitingReads.remove(read);
+            if (failure == null) {
+                read.index().complete(index);
+            } else {
+                read.index().completeExceptionally(failure);
+            }
+        });
+        return read.index();
+    }
+
+    private CompletableFuture<Long> readIndex() {
+        return shard.leads() ? probe.join() : questions.join();
+    }
+
+    private CompletableFuture<Long> askLeader() {
+        Peer leader = shard.group()
+                .leader()
+                .filter(peer -> !peer.id().equals(shard.node().self()))
+                .orElseThrow(() -> new ReadUnavailableException(
+                        RejectReason.NOT_LEADER, "shard " + shard.descriptor().shard() + " has no leader now"));
+        return shard.node().peers().readIndex(leader, shard.descriptor().groupId());
+    }
+
+    /** For another replica: the index that it must have applied before a read that it took before this call may be answered. */
+    public CompletableFuture<Long> confirmedIndex() {
+        shard.group().hurry();
+        return probe.join();
+    }
+
+    /** Called every few milliseconds. */
+    public void expire(long nowNanos) {
+        for (WaitingRead read : waitingReads) {
+            if (read.deadlineNanos() - nowNanos <= 0 && waitingReads.remove(read)) {
+                read.index().completeExceptionally(new TimeoutException("no majority confirmed the leader in time"));
+            }
+        }
+        state.appliedIndex().expire(nowNanos);
+        state.appliedLsn().expire(nowNanos);
+        state.reader().dropOutdatedSnapshot();
+        queries.expire(nowNanos);
+    }
+
+    /** Answers no more queries; those that are being answered are interrupted. */
+    public void close() {
+        queries.close();
+    }
+}

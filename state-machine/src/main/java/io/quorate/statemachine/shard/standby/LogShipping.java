@@ -1,0 +1,360 @@
+package io.quorate.statemachine.shard.standby;
+
+import io.quorate.statemachine.host.ShardShipping;
+import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
+import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.StateFacts;
+import io.quorate.statemachine.shard.health.ShardMetrics;
+import io.quorate.statemachine.shard.log.LogTailer;
+import io.quorate.statemachine.shard.log.ShardSlots;
+import io.quorate.statemachine.shard.read.PrimaryWatch;
+import io.quorate.statemachine.shard.write.ShardAppends;
+import io.quorate.statemachine.shard.write.SystemAppends;
+import io.quorate.topology.Peer;
+import io.quorate.wal.io.BlockFile;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogSlice;
+import io.quorate.wal.log.LogTruncatedException;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.segment.SealedSegment;
+import io.quorate.wal.ship.FollowedLog;
+import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShipAnswer;
+import io.quorate.wal.ship.ShipRequest;
+import io.quorate.wal.ship.ShippedEntries;
+import io.quorate.wal.ship.ShippedState;
+import io.quorate.wal.slot.EntryOutcomes;
+import io.quorate.wal.stripe.UserFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** {@link ShardShipping} of one replica . */
+public final class LogShipping implements ShardShipping {
+    private final ShardContext shard;
+    private final AppliedState state;
+    private final ShardAppends appends;
+    private final SystemAppends system;
+    private final LogTailer tailer;
+    private final ShardSlots slots;
+    private final PrimaryWatch primary;
+    private final EpochFence fence;
+    /** Of this leader, by slot. */
+    private final Map<String, Supplier<ShipProgress>> standbys = new ConcurrentHashMap<>();
+
+    public LogShipping(
+            ShardContext shard,
+            ShardAppends appends,
+            LogTailer tailer,
+            ShardSlots slots,
+            PrimaryWatch primary,
+            SystemAppends system) {
+        this.system = system;
+        this.shard = shard;
+        this.state = shard.state();
+        this.appends = appends;
+        this.tailer = tailer;
+        this.slots = slots;
+        this.primary = primary;
+        this.fence = new EpochFence(primary);
+        shard.metrics().gauge("standby.staleness.seconds", () -> primary.staleness()
+                .map(ShardMetrics::seconds)
+                .orElse(Double.NaN));
+    }
+
+    @Override
+    public Standing standing() {
+        return state.facts().standing();
+    }
+
+    @Override
+    public CompletableFuture<LogSlice> tail(Lsn from, SliceLimits limits, Duration wait) {
+        return tailer.tail(from, entry -> true, limits, System.nanoTime() + wait.toNanos());
+    }
+
+    @Override
+    public EntryOutcomes outcomes(Lsn first, Lsn last) {
+        return state.reader().outcomes(first, last);
+    }
+
+    @Override
+    public CompletableFuture<Integer> checksum(Lsn lsn) {
+        if (lsn.value() < 1 || lsn.value() > state.appliedLsn().value()) {
+            return CompletableFuture.completedFuture(0);
+        }
+        return tail(lsn, new SliceLimits(1, 1), Duration.ZERO)
+                .thenApply(slice -> slice.entries().stream()
+                        .findFirst()
+                        .map(LogEntry::checksum)
+                        .orElseGet(() -> storedChecksum(lsn)))
+                .exceptionallyCompose(failure -> failure.getCause() instanceof LogTruncatedException
+                        ? CompletableFuture.completedFuture(storedChecksum(lsn))
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private int storedChecksum(Lsn lsn) {
+        StateFacts.Followed followed = state.facts().followed();
+        return followed.lsn().equals(lsn) ? followed.checksum() : 0;
+    }
+
+    @Override
+    public long clockBehindMillis() {
+        return appends.clock().behindMillis(shard.epoch());
+    }
+
+    @Override
+    public List<SealedSegment.Range> keptSegments() {
+        return tailer.keptSegments();
+    }
+
+    @Override
+    public BlockFile open(SealedSegment.Range segment) throws IOException {
+        return tailer.open(segment);
+    }
+
+    @Override
+    public ShippedEntries shipped(int before, List<LogEntry> entries) {
+        Set<Lsn> skipped = entries.isEmpty()
+                ? Set.of()
+                : state.reader()
+                        .skipped(
+                                entries.get(0).lsn(),
+                                entries.get(entries.size() - 1).lsn());
+        return new ShippedEntries(standing().history(), before, entries, skipped);
+    }
+
+    @Override
+    public void copyState(long id, int partBytes, StateCopy.Receiver receiver) {
+        state.reader().copy(id, partBytes, receiver);
+    }
+
+    @Override
+    public CompletableFuture<ShipAnswer> follow(ShipRequest request, Duration timeout) {
+        CompletableFuture<ShipAnswer> answer = take(request, timeout);
+        return queried(request.record())
+                .map(lsn ->
+                        answer.thenCombine(checksum(lsn).exceptionally(unreadableNow -> 0), ShipAnswer::withChecksum))
+                .orElse(answer);
+    }
+
+    private static Optional<Lsn> queried(LogRecord record) {
+        try {
+            return record.kind() == EntryKind.SHIPPED && ShippedEntries.asksOnly(record.payload())
+                    ? ShippedEntries.decode(record.payload()).queried()
+                    : Optional.empty();
+        } catch (CorruptFormatException e) {
+            return Optional.empty(); // the request is refused for it
+        }
+    }
+
+    private CompletableFuture<ShipAnswer> take(ShipRequest request, Duration timeout) {
+        Optional<Rejected> refusal = appends.refusal().or(() -> objectionTo(request));
+        Optional<RejectReason> reason = refusal.map(Rejected::reason);
+        if (!reason.equals(Optional.of(RejectReason.OTHER_HISTORY))) { // else it is not the primary
+            if (request.farewell() && !reason.equals(Optional.of(RejectReason.STALE_EPOCH))) {
+                primary.farewell(request.token());
+            } else {
+                primary.called();
+            }
+        }
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(answer(refusal.get()));
+        }
+        if (!request.farewell()) { // which does not say how far the primary is
+            primary.heard(request.token(), request.current(), shard.epoch());
+        }
+        return request.record().kind() == EntryKind.SHIPPED
+                        && ShippedEntries.asksOnly(request.record().payload())
+                ? CompletableFuture.completedFuture(answer())
+                : appends.appendInternal(request.record(), timeout).thenApply(this::answer);
+    }
+
+    /** The first entry that a former primary follows ends its striped objects. */
+    private Optional<Rejected> objectionOfFiles() {
+        return UserFiles.warning(UserFiles.of(state.facts().objects()))
+                .map(warning -> new Rejected(
+                        RejectReason.INVALID,
+                        "standby " + shard.descriptor().shard() + " " + warning
+                                + " in its cluster, and make it anew there ('quorate standby rejoin --drop-files')"));
+    }
+
+    /** What is not refused here is logged, and all replicas stop at what they cannot read. */
+    private Optional<Rejected> objectionTo(ShipRequest request) {
+        LogRecord record = request.record();
+        boolean known = appends.isCurrent(); // first: a demotion may be applied meanwhile
+        if (!standing().standby()) {
+            return Optional.of(
+                    known
+                            ? new Rejected(
+                                    RejectReason.OTHER_HISTORY,
+                                    "shard " + shard.descriptor().shard()
+                                            + " is no standby: it takes appends of its own")
+                            : ShardAppends.NOT_CURRENT);
+        }
+        Optional<Rejected> ofAll = standing()
+                .problem()
+                .map(why -> new Rejected(RejectReason.OTHER_HISTORY, why))
+                .or(this::objectionOfFiles);
+        if (ofAll.isPresent()) {
+            return ofAll;
+        }
+        try {
+            if (record.kind() == EntryKind.SHIPPED) {
+                ShippedEntries shipped = ShippedEntries.decode(record.payload());
+                return objectionTo(shipped)
+                        .or(() -> objectionOfEpoch(
+                                request, shipped.history(), shipped.entries().isEmpty()));
+            }
+            if (record.kind() == EntryKind.STATE) {
+                ShippedState part = ShippedState.decode(record.payload());
+                StateCopy.keyspaceOf(part);
+                return objectionOfEpoch(request, part.copy().history(), false);
+            }
+        } catch (CorruptFormatException e) {
+            return Optional.of(new Rejected(RejectReason.INVALID, e.getMessage()));
+        }
+        return Optional.of(new Rejected(RejectReason.INVALID, "a record of kind " + record.kind() + " is not shipped"));
+    }
+
+    /** How far this log is says nothing to whoever has another one. */
+    private Optional<Rejected> objectionTo(ShippedEntries shipped) {
+        if (!shipped.entries().isEmpty()) {
+            return Optional.empty(); // looked at behind all that is on its way
+        }
+        if (!shard.mayAppend()) {
+            return Optional.of(new Rejected(RejectReason.UNAVAILABLE, "this replica only begins to lead"));
+        }
+        return objectionTo(shipped.history());
+    }
+
+    private Optional<Rejected> objectionTo(LogHistory sender) {
+        return standing()
+                .history()
+                .objectionTo(sender, new Lsn(state.appliedLsn().value()))
+                .map(why -> new Rejected(RejectReason.OTHER_HISTORY, why));
+    }
+
+    /** The epochs of another log say nothing: its sender is told that it is another one, where its request is applied. */
+    private Optional<Rejected> objectionOfEpoch(ShipRequest request, LogHistory sender, boolean asksOnly) {
+        return objectionTo(sender).isPresent()
+                ? Optional.empty()
+                : fence.objectionTo(request, sender, asksOnly, standing());
+    }
+
+    private ShipAnswer answer(AppendOutcome outcome) {
+        if (outcome instanceof Committed) {
+            return answer();
+        }
+        ShipAnswer now = answer();
+        RejectReason reason = outcome instanceof Rejected rejected ? rejected.reason() : RejectReason.UNAVAILABLE;
+        String message = outcome instanceof Rejected rejected ? rejected.message() : outcome.toString();
+        String leader = reason == RejectReason.NOT_LEADER
+                ? shard.group().leader().map(Peer::address).orElse("")
+                : "";
+        return new ShipAnswer(
+                Optional.of(reason), message, leader, now.applied(), now.token(), now.copying(), now.history());
+    }
+
+    private ShipAnswer answer() {
+        Lsn applied = new Lsn(state.appliedLsn().value());
+        primary.applied(applied.value());
+        Standing now = standing();
+        return new ShipAnswer(Optional.empty(), "", "", applied, primary.token(), now.copying(), now.history());
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> promote(boolean besides, Duration timeout) {
+        boolean takesOver = !besides && standing().standby();
+        Bytes group = FollowedLog.promotion(shard.descriptor().groupId(), besides);
+        return appends.appendInternal(LogRecord.sessionless(EntryKind.PROMOTE, group), timeout)
+                .thenApply(outcome -> {
+                    if (takesOver && outcome instanceof Committed) {
+                        shard.metrics().promoted();
+                    }
+                    return outcome;
+                });
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> demote(Optional<LogHistory> successor, Duration timeout) {
+        return demote(successor.map(LogHistory::encode).orElse(Bytes.EMPTY), timeout);
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> succeed(LogHistory successor, Duration timeout) {
+        return system.objection(VersionSupport.SUCCESSION, "successions")
+                .map(CompletableFuture::<AppendOutcome>completedFuture)
+                .orElseGet(() -> demote(FollowedLog.succession(successor, true), timeout));
+    }
+
+    /** What would be logged behind it is refused before: with concern ONE it would be acknowledged, and then not applied. */
+    private CompletableFuture<AppendOutcome> demote(Bytes payload, Duration timeout) {
+        primary.dismiss(); // of an earlier life, when this was a standby before
+        appends.refuseAsStandby(true);
+        return appends.appendInternal(LogRecord.sessionless(EntryKind.DEMOTE, payload), timeout)
+                .whenComplete((outcome, failure) -> appends.refuseAsStandby(false));
+    }
+
+    @Override
+    public void sending(String slot, Receiver receiver, Supplier<ShipProgress> progress) {
+        standbys.put(slot, progress);
+        shard.metrics().sending(slot, receiver, progress);
+    }
+
+    @Override
+    public void pushBack(Optional<Rejected> refusal) {
+        appends.pushBack(refusal);
+    }
+
+    @Override
+    public void sendingEnded(String slot) {
+        standbys.remove(slot);
+        shard.metrics().sendingEnded(slot);
+    }
+
+    @Override
+    public long keptBytes(Lsn from) {
+        return slots.bytesFrom(from);
+    }
+
+    @Override
+    public void standbyHas(String slot, Lsn lsn, Duration after) {
+        appends.standbys().reached(slot, lsn);
+        shard.metrics().standbyAnswered(after.toNanos());
+    }
+
+    @Override
+    public Optional<ShipProgress> progress(String slot) {
+        return Optional.ofNullable(standbys.get(slot)).map(Supplier::get);
+    }
+
+    @Override
+    public Optional<PrimaryNews> primary() {
+        return primary.news();
+    }
+
+    @Override
+    public Optional<Duration> silence() {
+        return shard.leads() ? primary.silence(shard.epoch()) : Optional.empty();
+    }
+}

@@ -1,0 +1,282 @@
+package io.quorate.statemachine.shard.write;
+
+import io.quorate.statemachine.host.AppendListener;
+import io.quorate.statemachine.shard.NodeContext;
+import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.shard.batch.PendingAppend;
+import io.quorate.statemachine.shard.batch.PendingBatch;
+import io.quorate.statemachine.shard.batch.RaftBatcher;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.GroupClosedException;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.EntryBatch;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.WriteConcern;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The write path of one shard's replica: takes or refuses appends, hands them to the engine in batches, and answers each once, when its
+ * concern is met. Thread-safe.
+ */
+public final class ShardAppends {
+    /** In place of a refusal for good, by a state that the log may have left behind. */
+    public static final Rejected NOT_CURRENT =
+            new Rejected(RejectReason.NOT_LEADER, "this replica does not lead, or only begins to");
+
+    private final ShardContext shard;
+    private final ConsensusGroup group;
+    private final NodeContext node;
+    private final ConcernWaiter concerns;
+    private final RaftBatcher batcher;
+    private volatile boolean current;
+    private volatile boolean becomesStandby;
+    private volatile Optional<Rejected> backPressure = Optional.empty();
+    private final AwaitedStandbys standbys;
+    private final ClusterClock clock;
+
+    public ShardAppends(ShardContext shard) {
+        this.shard = shard;
+        this.group = shard.group();
+        this.node = shard.node();
+        this.concerns = new ConcernWaiter(
+                node.self(), group::voters, group::durableOn, node.executors().scheduler());
+        this.standbys = new AwaitedStandbys(() -> shard.state().facts().slots());
+        this.clock = new ClusterClock(
+                () -> shard.state().clusterTimeMillis(),
+                System::nanoTime,
+                shard.node().wallClock()::millis);
+        this.batcher = new RaftBatcher(
+                node.limits(),
+                shard::mayAppend,
+                this::stamp,
+                this::submit,
+                node.executors().submissions());
+        shard.metrics().gauge("batcher.queued.records", batcher::queued);
+        shard.metrics().gauge("batcher.queued.bytes", batcher::queuedBytes);
+        shard.metrics().gauge("batcher.in_flight", batcher::inFlight);
+    }
+
+    public ClusterClock clock() {
+        return clock;
+    }
+
+    /** As {@link io.quorate.statemachine.host.HostedShard#appendAll}. */
+    public void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        List<PendingAppend> appends = new ArrayList<>(records.size());
+        boolean internal = false;
+        AppendListener counted = (position, outcome) -> {
+            if (outcome instanceof Rejected rejected) {
+                shard.metrics().rejected(rejected.reason());
+            }
+            listener.completed(position, outcome);
+        };
+        for (int i = 0; i < records.size(); i++) {
+            internal |= records.get(i).kind().isInternal();
+            appends.add(new PendingAppend(records.get(i), concern, deadline, counted, i));
+        }
+        if (concern instanceof WriteConcern.Quorum || concern.equals(WriteConcern.ALL)) {
+            group.hurry();
+        }
+        enqueue(
+                appends,
+                internal
+                        ? Optional.of(new Rejected(RejectReason.INVALID, "only replicas append records of this kind"))
+                        : tooWide(concern).or(this::refusal).or(this::following).or(() -> backPressure));
+    }
+
+    /** Refuses appends from now on, and what is queued; or no more than the log says. */
+    public void refuseAsStandby(boolean refuse) {
+        becomesStandby = refuse;
+        if (refuse) {
+            batcher.rejectQueued(RejectReason.STANDBY, "the shard becomes a standby");
+        }
+    }
+
+    /** As {@link io.quorate.statemachine.host.ShardShipping#pushBack}. */
+    public void pushBack(Optional<Rejected> refusal) {
+        backPressure = refusal;
+    }
+
+    private Optional<Rejected> following() {
+        boolean known = current; // first: a promotion may be applied meanwhile
+        if (!becomesStandby && !shard.state().facts().standing().standby()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                known
+                        ? new Rejected(
+                                RejectReason.STANDBY,
+                                "shard " + shard.descriptor().shard()
+                                        + " is a standby, which takes the entries of its primary only, until it is promoted")
+                        : NOT_CURRENT);
+    }
+
+    /** Whether this replica leads and has applied what earlier leaders committed. */
+    public boolean isCurrent() {
+        return current;
+    }
+
+    /** Appends a record of the log's own. */
+    public CompletableFuture<AppendOutcome> appendInternal(LogRecord record, Duration timeout) {
+        CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
+        long deadline = System.nanoTime() + timeout.toNanos();
+        PendingAppend append =
+                new PendingAppend(record, WriteConcern.MAJORITY, deadline, (at, how) -> outcome.complete(how), 0);
+        enqueue(List.of(append), refusal(record.kind()));
+        return outcome;
+    }
+
+    /** A quorum of more voters than there are cannot be had: better said before anything is logged. */
+    private Optional<Rejected> tooWide(WriteConcern concern) {
+        if (!(concern instanceof WriteConcern.Quorum quorum) || !shard.leads()) {
+            return Optional.empty();
+        }
+        long voters = group.peers().stream().filter(peer -> peer.role().votes()).count();
+        return quorum.n() <= voters
+                ? Optional.empty()
+                : Optional.of(new Rejected(
+                        RejectReason.INVALID,
+                        "shard " + shard.descriptor().shard() + " has " + voters + " voters, " + quorum.n()
+                                + " cannot be asked for"));
+    }
+
+    private void enqueue(List<PendingAppend> appends, Optional<Rejected> refusal) {
+        if (refusal.isPresent()) {
+            appends.forEach(append -> append.answer(refusal.get()));
+        } else {
+            batcher.append(appends);
+        }
+    }
+
+    /** Why this replica takes no appends now, if it does not. */
+    public Optional<Rejected> refusal() {
+        return refusal(EntryKind.USER);
+    }
+
+    /** Changes of slots may use the disk's reserve: where a slot has filled the disk, only they make room. So may a demotion, which fences. */
+    private Optional<Rejected> refusal(EntryKind kind) {
+        if (shard.isClosed()) {
+            return Optional.of(new Rejected(RejectReason.UNAVAILABLE, shard.closed()));
+        }
+        // held: leadership is just handed over, and soon known whose it is
+        if (shard.state().isWitness() || !shard.leads() && !batcher.isHeld()) {
+            return Optional.of(new Rejected(RejectReason.NOT_LEADER, notLeader()));
+        }
+        if (node.disk().isFull() && kind != EntryKind.SLOT && kind != EntryKind.DEMOTE) {
+            return Optional.of(new Rejected(RejectReason.DISK_FULL, node.disk().message()));
+        }
+        return shard.health().problem().map(problem -> new Rejected(RejectReason.UNAVAILABLE, problem));
+    }
+
+    private String notLeader() {
+        return "this replica does not lead shard " + shard.descriptor().shard() + "; the leader is "
+                + group.leader()
+                        .map(leader -> leader.id() + " at " + leader.address())
+                        .orElse("not known");
+    }
+
+    private EntryBatch stamp(List<LogRecord> records) {
+        long epoch = group.epoch();
+        if (epoch == 0 && shard.isClosed()) {
+            throw new GroupClosedException(shard.descriptor().groupId().toString());
+        }
+        return new EntryBatch(shard.descriptor().cluster(), shard.descriptor().generation(), clock.now(epoch), records);
+    }
+
+    private CompletableFuture<RaftBatcher.SubmitResult> submit(PendingBatch batch) {
+        shard.metrics().submitted(batch.appends().size(), batch.payload().length());
+        batch.whenPlaced((epoch, index) -> awaitOwnDisk(batch, epoch, index));
+        group.propose(batch);
+        return batch.ended();
+    }
+
+    /** Where a standby is awaited, concern ONE is answered as any other: it is sent only what is committed. */
+    private void awaitOwnDisk(PendingBatch batch, long epoch, long index) {
+        List<PendingAppend> ones = batch.appends().stream()
+                .filter(append -> append.concern() instanceof WriteConcern.One)
+                .toList();
+        if (!ones.isEmpty() && !standbys.isAnyAwaited()) {
+            concerns.awaitOwnDisk(epoch, index, ones, () -> group.epoch() == epoch);
+        }
+    }
+
+    /** On the applying thread, once a batch of ours is committed, applied and readable. */
+    public void committed(PendingBatch batch, List<AppendOutcome> outcomes, long term, long index) {
+        List<ConcernWaiter.Wide> wide = new ArrayList<>(0);
+        for (int i = 0; i < outcomes.size(); i++) {
+            PendingAppend append = batch.appends().get(i);
+            boolean more =
+                    append.concern() instanceof WriteConcern.All || append.concern() instanceof WriteConcern.Quorum;
+            if (more && outcomes.get(i) instanceof Committed committed) {
+                PendingAppend first = append.answeredBy(outcome -> standbys.answer(append, outcome));
+                wide.add(new ConcernWaiter.Wide(first, committed));
+            } else {
+                standbys.answer(append, outcomes.get(i));
+            }
+        }
+        shard.metrics().answered(System.nanoTime() - batch.madeNanos());
+        if (!wide.isEmpty()) {
+            node.executors().workers().execute(() -> concerns.awaitVoters(term, index, wide));
+        }
+    }
+
+    /** Who may have to have appends before they are answered. */
+    public AwaitedStandbys standbys() {
+        return standbys;
+    }
+
+    /** Where appends wait: for whoever hands leadership over. */
+    public RaftBatcher batcher() {
+        return batcher;
+    }
+
+    /** Ends a hold of the batcher. */
+    public void resume() {
+        batcher.release();
+        if (!shard.leads()) {
+            batcher.rejectQueued(RejectReason.NOT_LEADER, "this replica has handed leadership over");
+        }
+    }
+
+    /** This replica has become ready to lead. */
+    public void leaderReady() {
+        current = true;
+        node.executors().workers().execute(batcher::pump);
+    }
+
+    /** Leadership went elsewhere: what waits here is certainly not in the log. */
+    public void leaderLost() {
+        current = false;
+        node.executors()
+                .workers()
+                .execute(() -> batcher.rejectQueued(RejectReason.NOT_LEADER, "this replica does not lead (any more)"));
+    }
+
+    /** Called every few milliseconds. */
+    public void expire(long nowNanos) {
+        batcher.expire(nowNanos);
+        concerns.expire(nowNanos);
+        standbys.expire(nowNanos);
+    }
+
+    /** Takes no more. */
+    public void close() {
+        batcher.close();
+    }
+
+    /** After the group closed: answers whoever still waits. */
+    public void abandon() {
+        batcher.abandon();
+        concerns.close();
+        standbys.close();
+    }
+}
