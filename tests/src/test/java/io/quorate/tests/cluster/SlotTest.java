@@ -177,7 +177,7 @@ class SlotTest {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             cluster.leader(shard).raiseVersions(WITH_SLOTS, PATIENCE).join();
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
-                    LoggedLines lines = new LoggedLines("io.quorate.statemachine.raft");
+                    LoggedLines lines = new LoggedLines("io.quorate.statemachine");
                     Load load = Load.start(client.shard(shard.shard()), 4, 2000)) {
                 Gauge<?> invalidated =
                         cluster.leader(shard).metrics().getGauges().get("quorate.slots.invalidated;shard=s1");

@@ -149,7 +149,7 @@ class StandbyFaultsTest extends StandbyPair {
         Bytes uncompared = batch(log().subList(log.size(), log.size() + 1));
         assertThat(sendIn(last.epoch(), uncompared)).as("by its last entry").contains(RejectReason.STALE_EPOCH);
 
-        try (LoggedLines lines = new LoggedLines("io.quorate.statemachine.raft");
+        try (LoggedLines lines = new LoggedLines("io.quorate.statemachine");
                 Shipping sender = new Shipping(first)) {
             awaitProblem("the logs differ");
             assertThat(lines.all()).anyMatch(line -> line.matches("ERROR .*stopped at entry.*the logs differ.*"));

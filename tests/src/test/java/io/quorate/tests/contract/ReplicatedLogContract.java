@@ -2,6 +2,7 @@ package io.quorate.tests.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
@@ -65,6 +66,11 @@ public abstract class ReplicatedLogContract {
 
     /** Bytes of payload that are more than one record may have. */
     protected abstract int tooLarge();
+
+    /** False for an engine of one member, which skips the tests that need more. */
+    protected boolean hasOtherMembers() {
+        return true;
+    }
 
     private ReplicatedLog follower() {
         return replicas().stream()
@@ -148,7 +154,8 @@ public abstract class ReplicatedLogContract {
 
     @Test
     void meetsEveryConcernWhileAllVotersAreUp() {
-        for (WriteConcern concern : List.of(WriteConcern.ALL, WriteConcern.quorum(1), WriteConcern.quorum(2))) {
+        for (WriteConcern concern :
+                List.of(WriteConcern.ALL, WriteConcern.quorum(1), WriteConcern.quorum(hasOtherMembers() ? 2 : 1))) {
             AppendOutcome outcome =
                     leader().append(record("concern"), concern, TIMEOUT).join();
             assertThat(outcome).as(concern.toString()).isInstanceOfSatisfying(Committed.class, committed -> assertThat(
@@ -183,6 +190,7 @@ public abstract class ReplicatedLogContract {
 
     @Test
     void aReplicaThatDoesNotLeadRefusesAppendsAndChangesOfMembers() {
+        assumeTrue(hasOtherMembers());
         leader();
         ReplicatedLog follower = follower();
         assertRejected(
@@ -216,6 +224,7 @@ public abstract class ReplicatedLogContract {
 
     @Test
     void refusesAWitnessAtTheFirstFeatureLevel() {
+        assumeTrue(hasOtherMembers());
         Peer witness = new Peer(new PeerId(new NodeId("witness"), new Incarnation(1)), "127.0.0.1:9", Role.WITNESS);
         assertThat(failure(leader().membership().put(witness, TIMEOUT)))
                 .isInstanceOf(MembershipException.class)
@@ -224,6 +233,7 @@ public abstract class ReplicatedLogContract {
 
     @Test
     void handsLeadershipToAVoterAndToNobodyElse() {
+        assumeTrue(hasOtherMembers());
         ReplicatedLog leader = leader();
         ReplicatedLog follower = follower();
         leader.membership()
@@ -339,6 +349,7 @@ public abstract class ReplicatedLogContract {
 
     @Test
     void whatALeaderOfNobodyTookIsUndecidedByItsDeadlineAndItServesOldReadsOnly() {
+        assumeTrue(hasOtherMembers());
         ReplicatedLog alone = leaderOfNobody();
         assertThat(alone.append(record("heard by nobody"), WriteConcern.MAJORITY, SHORT)
                         .join())
@@ -351,6 +362,7 @@ public abstract class ReplicatedLogContract {
 
     @Test
     void addsAndRemovesMembersAndEveryCallMayBeRepeated() {
+        assumeTrue(hasOtherMembers());
         ReplicatedLog log = closeable();
         Peer founder = log.status().peers().get(0);
         Peer newcomer = newcomer(log);
