@@ -12,8 +12,12 @@ final class Acceptor {
     private final Context context;
     private final Journal journal;
     private final SlotLog log;
-    private final long forgotten;
     private final long checkpointAtStart;
+
+    /** No vote that this replica has deleted was of a higher ballot. */
+    private final Ballot promisedAtStart;
+
+    private long forgotten;
     private Ballot promised;
     private long promiseSequence;
     private Optional<Prefix> incoming = Optional.empty();
@@ -36,6 +40,7 @@ final class Acceptor {
         this.log = log;
         forgotten = recovered.state().forgotten();
         promised = recovered.state().promised();
+        promisedAtStart = promised;
         checkpointAtStart = recovered.checkpointIndex();
         savedCommitted = recovered.state().committed();
         rewind();
@@ -64,7 +69,18 @@ final class Acceptor {
 
     /** Returns true if this replica has deleted votes that a phase 1 of the current configuration might need. */
     boolean hasForgotten() {
-        return forgotten >= log.configuration().number();
+        return forgotten > 0 && forgotten >= log.configuration().number();
+    }
+
+    /**
+     * Ends the abstention once the no-op of a later ballot is chosen. Leaders commit in order, so the deleted votes can have served only
+     * slots before that no-op, whose values this replica now knows.
+     */
+    void rejoinIfSafe() {
+        if (hasForgotten() && log.history().head().origin().isAbove(promisedAtStart)) {
+            forgotten = 0;
+            save();
+        }
     }
 
     /** Returns true if damage hides slots that the checkpoint covers. They can only be learned, because a restart takes them as chosen. */

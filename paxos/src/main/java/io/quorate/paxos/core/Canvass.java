@@ -2,6 +2,7 @@ package io.quorate.paxos.core;
 
 import io.quorate.topology.PeerId;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -24,6 +25,9 @@ final class Canvass {
     private boolean hasYielded;
     private long nextRoundAt;
     private long bidsFrom;
+
+    /** True if this replica has led and has not told its followers since. */
+    private boolean owesNotice;
 
     /** The replica that is expected to lead soon; null if there is none. */
     private PeerId awaited;
@@ -55,6 +59,20 @@ final class Canvass {
     /** Makes no bid for some time, which gives other voters precedence. */
     void abstain(long millis) {
         bidsFrom = context.now + millis;
+    }
+
+    void steppedDown() {
+        owesNotice = true;
+    }
+
+    /** Ends the search. Former followers of this replica that the new leader cannot reach would otherwise go on waiting for it. */
+    void found(PeerId leader) {
+        abstain(0);
+        if (owesNotice) {
+            inquire(context.others(log.configuration()).stream()
+                    .filter(member -> !member.equals(leader))
+                    .toList());
+        }
     }
 
     /** Starts the next round now, because its outcome may differ from the last one's. */
@@ -111,9 +129,14 @@ final class Canvass {
         if (context.now < bidsFrom) {
             nextRoundAt = Math.min(nextRoundAt, bidsFrom);
         }
-        Configuration configuration = log.configuration();
-        Message inquiry = new Message.Inquiry(acceptor.promised(), configuration.number(), log.committed(), bid);
-        context.others(configuration).forEach(member -> context.send(member, inquiry));
+        inquire(context.others(log.configuration()));
+    }
+
+    private void inquire(List<PeerId> members) {
+        owesNotice = false;
+        Message inquiry =
+                new Message.Inquiry(acceptor.promised(), log.configuration().number(), log.committed(), bid);
+        members.forEach(member -> context.send(member, inquiry));
     }
 
     /** Decides whether this replica, which has no leader, supports a bid. */

@@ -19,9 +19,9 @@ final class Coding {
         Bytes bytes = payload.bytes();
         Cut first = new Cut(0, dataShares, totalShares);
         int size = first.shareBytes(bytes.length());
-        byte[][] chunks = new byte[totalShares][size];
-        for (int i = 0; i < dataShares; i++) {
-            dataPart(bytes, i, size).copyTo(chunks[i], 0);
+        byte[][] chunks = dataChunks(bytes, first);
+        for (int i = dataShares; i < totalShares; i++) {
+            chunks[i] = new byte[size];
         }
         codec(first).encode(chunks, size);
         return IntStream.range(0, totalShares)
@@ -35,7 +35,12 @@ final class Coding {
         int length = payload.bytes().length();
         int size = cut.shareBytes(length);
         if (cut.index() >= cut.dataShares()) {
-            return split(payload, cut.dataShares(), cut.totalShares()).get(cut.index());
+            byte[][] chunks = dataChunks(payload.bytes(), cut);
+            boolean[] present = new boolean[chunks.length];
+            Arrays.fill(present, 0, cut.dataShares(), true);
+            chunks[cut.index()] = new byte[size];
+            codec(cut).rebuild(chunks, size, present);
+            return new Entry.Share(payload.origin(), cut, length, Bytes.wrap(chunks[cut.index()]));
         }
         Bytes part = dataPart(payload.bytes(), cut.index(), size);
         Bytes padded = part.length() == size ? part : Bytes.wrap(Arrays.copyOf(part.toArray(), size));
@@ -86,6 +91,17 @@ final class Coding {
         return one.length() == other.length()
                 && one.cut().dataShares() == other.cut().dataShares()
                 && one.cut().totalShares() == other.cut().totalShares();
+    }
+
+    /** Returns a stripe with its data chunks, and null in place of the parity chunks. */
+    private static byte[][] dataChunks(Bytes payload, Cut cut) {
+        int size = cut.shareBytes(payload.length());
+        byte[][] chunks = new byte[cut.totalShares()][];
+        for (int i = 0; i < cut.dataShares(); i++) {
+            chunks[i] = new byte[size];
+            dataPart(payload, i, size).copyTo(chunks[i], 0);
+        }
+        return chunks;
     }
 
     private static Bytes dataPart(Bytes payload, int index, int size) {

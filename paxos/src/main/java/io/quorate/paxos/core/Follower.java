@@ -25,12 +25,17 @@ final class Follower {
     /** The {@linkplain Slot#offset offset} of the first slot that is not durable. */
     long durableOffset;
 
+    /** The highest {@link #durable} so far, and when it last rose or was level with the leader's log. */
+    long mostDurable = -1;
+
+    long advancedAt;
     long sentAt = Long.MIN_VALUE;
     long sentCommitted = -1;
     long rewoundTo = -1;
     long rewoundAt;
 
-    Follower(PeerId id, int seat, long next) {
+    Follower(PeerId id, int seat, long next, long now) {
+        this.advancedAt = now;
         this.id = id;
         this.seat = seat;
         this.next = next;

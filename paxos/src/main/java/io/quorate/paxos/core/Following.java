@@ -17,6 +17,7 @@ final class Following {
     private boolean inDoubt;
     private long heardAt;
     private long askedAt = Long.MIN_VALUE;
+    private long askedForBallotAt = Long.MIN_VALUE;
     private boolean answerDue;
     private boolean gap;
     private long sentDurable = -1;
@@ -64,7 +65,7 @@ final class Following {
 
     /** The leader's node has restarted or closed a group, so the leader must confirm that it is still there. */
     void doubt() {
-        if (isIdle()) {
+        if (!isWaiting()) {
             heardAt = context.now;
             askedAt = Long.MIN_VALUE;
         }
@@ -79,7 +80,11 @@ final class Following {
     }
 
     void tick() {
-        if (!isIdle() && context.elapsed(askedAt, context.settings.retryMillis())) {
+        if (needsNewBallot() && context.elapsed(askedForBallotAt, context.settings.stallTimeoutMillis())) {
+            askedForBallotAt = context.now;
+            context.send(leader, new Message.TakeOver(ballot, log.committed()));
+        }
+        if (isWaiting() && context.elapsed(askedAt, context.settings.retryMillis())) {
             askedAt = context.now;
             context.send(leader, new Message.Inquiry(acceptor.promised(), ballot.configuration(), log.committed(), 0));
         }
@@ -87,10 +92,19 @@ final class Following {
 
     /** Returns true if the leader has left this follower's questions unanswered. */
     boolean hasTimedOut() {
-        return !isIdle() && context.elapsed(heardAt, 2 * context.settings.electionTimeoutMillis());
+        return isWaiting() && context.elapsed(heardAt, 2 * context.settings.electionTimeoutMillis());
+    }
+
+    private boolean isWaiting() {
+        return inDoubt || log.committed() < announced || !context.reaches(leader);
+    }
+
+    /** A voter that has deleted its log can take part in elections again only after one that the others have held without it. */
+    private boolean needsNewBallot() {
+        return acceptor.hasForgotten() && !isWaiting() && log.configuration().seat(context.self) >= 0;
     }
 
     boolean isIdle() {
-        return !inDoubt && log.committed() >= announced && context.reaches(leader);
+        return !isWaiting() && !needsNewBallot();
     }
 }

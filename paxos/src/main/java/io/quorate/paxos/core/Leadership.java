@@ -231,6 +231,19 @@ final class Leadership {
                 .map(follower -> follower.id);
     }
 
+    /** Returns true if enough voters other than this one are up to date and could promise. */
+    boolean couldBeElectedWithout(PeerId voter) {
+        return ready
+                && !sealed
+                && configuration.hasMajority(id -> id.equals(context.self)
+                        || !id.equals(voter)
+                                && replication
+                                        .follower(id)
+                                        .filter(other ->
+                                                other.answered && other.electable && replication.keepsUp(other))
+                                        .isPresent());
+    }
+
     /** Asks a follower to campaign at once. */
     void handOver(PeerId successor) {
         replication.announceCommit();

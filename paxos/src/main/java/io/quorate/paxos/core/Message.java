@@ -76,7 +76,10 @@ public sealed interface Message {
     /** Confirms a probe. */
     record Confirmed(Ballot ballot, long number) implements Message {}
 
-    /** The leader asks the receiver to run phase 1 without a poll, as soon as it has caught up to {@code committed}. */
+    /**
+     * Asks the receiver to run phase 1 without a poll, as soon as it has caught up to {@code committed}. A leader sends it to its successor,
+     * and a voter that has deleted its log sends it to the leader.
+     */
     record TakeOver(Ballot ballot, long committed) implements Message {}
 
     /** Asks for one page of chosen entries. */

@@ -300,7 +300,7 @@ public final class PaxosReplica {
         }
         if (acceptor.hasForgotten() && log.configuration().seat(context.self) >= 0) {
             return Optional.of(
-                    "this voter's log was deleted, so it takes no part in elections until the members change");
+                    "this voter's log was deleted, so it takes no part in elections until the others have held one");
         }
         return Optional.empty();
     }

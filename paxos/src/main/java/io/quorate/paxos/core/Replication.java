@@ -25,7 +25,7 @@ final class Replication {
         Configuration configuration = log.configuration();
         for (Peer member : configuration.members()) {
             if (!member.id().equals(context.self)) {
-                followers.add(new Follower(member.id(), configuration.seat(member.id()), start));
+                followers.add(new Follower(member.id(), configuration.seat(member.id()), start, context.now));
             }
         }
     }
@@ -44,7 +44,7 @@ final class Replication {
     }
 
     void addNewcomer(PeerId id) {
-        followers.add(new Follower(id, -1, last + 1));
+        followers.add(new Follower(id, -1, last + 1, context.now));
     }
 
     void removeNewcomer(PeerId id) {
@@ -58,6 +58,11 @@ final class Replication {
 
     /** Adds the next slot, which is in the log, to the streams. */
     void extend() {
+        for (Follower follower : followers) {
+            if (follower.durable >= last) {
+                follower.advancedAt = context.now;
+            }
+        }
         Slot slot = log.slot(++last);
         slot.offset = endOffset;
         endOffset += slot.vote.entry().weight();
@@ -80,6 +85,13 @@ final class Replication {
     /** Returns true if the follower is near enough to get its entries from this leader's memory. */
     boolean streamsTo(Follower follower) {
         return follower.next >= floor() && context.reaches(follower.id);
+    }
+
+    /** Returns false if a follower is unreachable, or lags and has written nothing for two election timeouts. */
+    boolean keepsUp(Follower follower) {
+        return context.reaches(follower.id)
+                && (follower.durable >= last
+                        || !context.elapsed(follower.advancedAt, 2 * context.settings.electionTimeoutMillis()));
     }
 
     void pushAll() {
@@ -162,6 +174,10 @@ final class Replication {
         follower.full = Math.max(follower.full, Math.min(accepted.full(), last));
         follower.committed = Math.max(follower.committed, accepted.committed());
         follower.whole = Math.max(follower.whole, accepted.whole());
+        if (follower.durable > follower.mostDurable) {
+            follower.mostDurable = follower.durable;
+            follower.advancedAt = context.now;
+        }
         if (follower.durable + 1 >= floor()) {
             follower.durableOffset = offset(follower.durable + 1);
         }
@@ -224,11 +240,11 @@ final class Replication {
         return true;
     }
 
-    /** Returns the slot up to which the followers have the log; unreachable ones count only if {@code all} is set. */
+    /** Returns the slot up to which the followers have the log; those that do not keep up count only if {@code all} is set. */
     long slowest(boolean all) {
         long slowest = last;
         for (Follower follower : followers) {
-            if (follower.durable < slowest && (all || context.reaches(follower.id))) {
+            if (follower.durable < slowest && (all || keepsUp(follower))) {
                 slowest = follower.durable;
             }
         }

@@ -134,7 +134,7 @@ final class Roles {
         if (following == null || !following.ballot.equals(accept.ballot())) {
             resign();
             following = new Following(context, log, acceptor, from, accept.ballot());
-            canvass.abstain(0);
+            canvass.found(from);
         }
         following.accept(accept);
         if (acceptor.received() + 1 < accept.floor() || acceptor.isBehindCheckpoint()) {
@@ -165,6 +165,12 @@ final class Roles {
     }
 
     void takeOver(PeerId from, Message.TakeOver request) {
+        if (leadership != null) {
+            if (leadership.ballot.equals(request.ballot()) && leadership.couldBeElectedWithout(from)) {
+                beginCandidacy(true);
+            }
+            return;
+        }
         canvass.observe(request.ballot());
         takeOver = request;
         takeOverAt = context.now;
@@ -256,6 +262,7 @@ final class Roles {
     /** Commits what is chosen and makes the transitions that are due. */
     void advance() {
         acceptor.refresh();
+        acceptor.rejoinIfSafe();
         if (leadership != null && leadership.committed() != log.committed()) {
             // A checkpoint has shown that another leader got further.
             resign();
@@ -376,6 +383,7 @@ final class Roles {
     private void resign() {
         if (leadership != null) {
             leadership.end();
+            canvass.steppedDown();
         }
         leadership = null;
         candidacy = null;

@@ -218,6 +218,18 @@ class ElectionTest {
     }
 
     @Test
+    void aFollowerThatTheNewLeaderCannotReachLearnsOfTheTransfer() {
+        group.cut(1, 2);
+        assertThat(group.change(group.node(0), new Change.Transfer(group.node(1).id())))
+                .isEmpty();
+        group.commit("a");
+        group.runOut();
+
+        assertThat(group.node(2).replica.view().leader()).isEmpty();
+        group.assertRunningNodesHave("a");
+    }
+
+    @Test
     void aTransferToAReplicaThatIsNotElectableIsRefused() {
         group.node(2).replica.setElectable(group.now, false);
 

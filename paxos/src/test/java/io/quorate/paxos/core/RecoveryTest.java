@@ -156,6 +156,37 @@ class RecoveryTest {
         assertThat(second.replica.view().configuration().number()).isEqualTo(2);
     }
 
+    private void deleteAndJoin(ScriptedNode node) {
+        group.crash(node);
+        node.state = node.state.tombstone();
+        node.votes.clear();
+        group.start(node);
+    }
+
+    @Test
+    void aVoterThatDeletedItsLogVotesAgainAfterTheOthersHaveElectedWithoutIt() {
+        group.commit("a");
+        deleteAndJoin(third);
+        group.runOut();
+        assertThat(third.replica.problem()).isEmpty();
+
+        group.crash(first);
+        group.runOut();
+        group.commit("b");
+        group.assertRunningNodesHave("a", "b");
+    }
+
+    @Test
+    void aLeaderKeepsItsBallotIfItNeedsTheVoterThatDeletedItsLog() {
+        deleteAndJoin(third);
+        group.crash(second);
+        group.runOut();
+        group.commit("a");
+
+        group.assertRunningNodesHave("a");
+        assertThat(third.replica.problem()).get().asString().contains("log was deleted");
+    }
+
     @Test
     void aWipedDiskIsAnotherPeerAndCompletesNoQuorum() {
         chooseUnannounced("a");
@@ -170,10 +201,7 @@ class RecoveryTest {
     @Test
     void aVoterThatDeletedItsLogTakesNoPartInPhaseOne() {
         chooseUnannounced("a");
-        group.crash(second);
-        second.state = second.state.tombstone();
-        second.votes.clear();
-        group.start(second);
+        deleteAndJoin(second);
         group.start(third);
         group.runOut();
         assertThat(group.nodes).noneMatch(ScriptedNode::leads);

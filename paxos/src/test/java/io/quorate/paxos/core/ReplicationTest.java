@@ -143,6 +143,18 @@ class ReplicationTest {
     }
 
     @Test
+    void aLeaderKeepsNoEntriesInMemoryForAFollowerThatHasStoppedWriting() {
+        third.diskHangs = true;
+        group.commit("a", "b");
+        group.run(3 * TIMEOUT);
+
+        assertThat(first.sent(Message.Accept.class))
+                .last()
+                .extracting(Message.Accept::floor)
+                .isEqualTo(3L);
+    }
+
+    @Test
     void aFollowerThatIsBehindTheCompactedLogInstallsACheckpoint() {
         group.crash(third);
         group.commit("a", "b");
