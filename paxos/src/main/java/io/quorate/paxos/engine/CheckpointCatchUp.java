@@ -1,0 +1,110 @@
+package io.quorate.paxos.engine;
+
+import io.quorate.paxos.core.Action;
+import io.quorate.paxos.core.Prefix;
+import io.quorate.paxos.engine.CheckpointSender.Described;
+import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Fetches and installs another member's checkpoint when the core asks for it. The event loop calls it, and it never blocks that. */
+final class CheckpointCatchUp {
+    private static final Logger log = LoggerFactory.getLogger(CheckpointCatchUp.class);
+    private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(15);
+
+    private final String name;
+    private final UUID group;
+    private final EngineParts engine;
+    private final ReplicaRunner runner;
+    private volatile CheckpointDownload download;
+    /** The checkpoint that is on the disk and waits for the core's decision; null if there is none. */
+    private StateCheckpoint received;
+
+    private volatile String lastFailure = "";
+
+    CheckpointCatchUp(String name, UUID group, EngineParts engine, ReplicaRunner runner) {
+        this.name = name;
+        this.group = group;
+        this.engine = engine;
+        this.runner = runner;
+    }
+
+    long receivedBytes() {
+        return Optional.ofNullable(download)
+                .map(CheckpointDownload::receivedBytes)
+                .orElse(0L);
+    }
+
+    void fetch(Action.FetchCheckpoint fetch) {
+        CheckpointDownload started = new CheckpointDownload(
+                group,
+                request -> engine.network().call(fetch.from(), request, CHUNK_TIMEOUT),
+                engine.incoming().resolve(UUID.randomUUID().toString()));
+        download = started;
+        engine.threads().downloads().execute(() -> {
+            try {
+                arrived(started.run(fetch.minIndex()));
+            } catch (IOException | RuntimeException e) {
+                String failure = String.valueOf(e.getMessage());
+                if (!failure.equals(lastFailure)) {
+                    log.info("[{}] cannot fetch a checkpoint from {}: {}", name, fetch.from(), failure);
+                }
+                lastFailure = failure;
+                download = null;
+                runner.post((replica, now) -> replica.checkpointFailed(now));
+            }
+        });
+    }
+
+    private void arrived(Described described) {
+        Prefix prefix = described.prefix();
+        runner.post(
+                (replica, now) -> {
+                    received = described.checkpoint();
+                    replica.checkpointReceived(now, prefix);
+                },
+                () -> delete(described.checkpoint().directory()));
+    }
+
+    void install(ApplyQueue queue, GroupListener listener) {
+        StateCheckpoint checkpoint = received;
+        received = null;
+        log.info("[{}] installing a checkpoint at index {}", name, checkpoint.index());
+        queue.install(() -> listener.install(checkpoint)).whenComplete((healthy, failure) -> {
+            download = null;
+            if (failure == null) {
+                runner.post((replica, now) -> replica.checkpointInstalled(now, healthy));
+            } else {
+                delete(checkpoint.directory());
+                runner.fail(failure);
+            }
+        });
+    }
+
+    /** Gives up the checkpoint that is on its way or waits to be installed. */
+    void discard() {
+        Optional.ofNullable(download).ifPresent(CheckpointDownload::cancel);
+        download = null;
+        if (received != null) {
+            delete(received.directory());
+            received = null;
+        }
+    }
+
+    private void delete(Path directory) {
+        engine.threads().workers().execute(() -> {
+            try {
+                DurableFiles.deleteTree(directory);
+            } catch (IOException e) {
+                log.warn("[{}] cannot delete an unused checkpoint; the next start will", name, e);
+            }
+        });
+    }
+}

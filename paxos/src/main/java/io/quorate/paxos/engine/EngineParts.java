@@ -1,0 +1,21 @@
+package io.quorate.paxos.engine;
+
+import io.quorate.paxos.storage.AcceptorLog;
+import io.quorate.topology.PeerId;
+import java.nio.file.Path;
+import java.util.Set;
+
+/**
+ * What the groups of one node share.
+ *
+ * @param ticking the tasks that the timer runs at each tick; an idle group has none
+ * @param incoming the directory for checkpoints that are being received
+ */
+record EngineParts(
+        PeerId self,
+        EngineThreads threads,
+        PeerNetwork network,
+        AcceptorLog log,
+        CheckpointSender checkpoints,
+        Set<Runnable> ticking,
+        Path incoming) {}

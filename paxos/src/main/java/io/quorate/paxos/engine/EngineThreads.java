@@ -1,0 +1,102 @@
+package io.quorate.paxos.engine;
+
+import io.quorate.topology.PeerId;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The threads and the clock of one node's engine. Apart from the timer, a thread exists only while there is work for it. */
+final class EngineThreads {
+    private static final Logger log = LoggerFactory.getLogger(EngineThreads.class);
+    private static final int MAX_LOOPS = 8;
+    private static final int MAX_DOWNLOADS = 4;
+
+    private final long originNanos = System.nanoTime();
+    private final ScheduledThreadPoolExecutor timer;
+    private final ExecutorService loops;
+    private final ExecutorService downloads;
+    private final WorkerPool apply;
+    private final WorkerPool workers;
+
+    EngineThreads(PeerId self) {
+        String name = "paxos-" + self.node();
+        int cores = Math.max(2, Runtime.getRuntime().availableProcessors());
+        timer = new ScheduledThreadPoolExecutor(
+                1, WorkerPool.daemons(name + "-timer"), new ThreadPoolExecutor.DiscardPolicy());
+        loops = fixed(name + "-loop", Math.min(cores, MAX_LOOPS));
+        downloads = fixed(name + "-download", MAX_DOWNLOADS);
+        apply = new WorkerPool(name + "-apply", cores);
+        workers = new WorkerPool(name + "-worker", Math.min(cores, MAX_LOOPS));
+    }
+
+    private static ExecutorService fixed(String name, int threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), WorkerPool.daemons(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    /** Returns the milliseconds since the engine started. */
+    long now() {
+        return (System.nanoTime() - originNanos) / 1_000_000;
+    }
+
+    /** Returns the pool of the {@linkplain EventLoop event loops}, on which nothing may block. */
+    Executor loops() {
+        return loops;
+    }
+
+    /** Returns the pool that runs the applications. */
+    Executor apply() {
+        return apply;
+    }
+
+    /** Returns the pool for reads of the disk, and for completing the futures of callers. */
+    Executor workers() {
+        return workers;
+    }
+
+    /** Returns the pool that fetches checkpoints, and thereby bounds how many are fetched at once. */
+    Executor downloads() {
+        return downloads;
+    }
+
+    void onTimer(Runnable task) {
+        timer.execute(guarded(task));
+    }
+
+    void every(long millis, Runnable task) {
+        timer.scheduleWithFixedDelay(guarded(task), millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** An executor would hide the failure, and never run a periodic task again. */
+    private static Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                log.error("a timer task of the Paxos engine failed", e);
+            }
+        };
+    }
+
+    /** Runs on the timer thread. */
+    void resizePools() {
+        long now = System.nanoTime();
+        apply.resize(now);
+        workers.resize(now);
+    }
+
+    void shutdown() {
+        timer.shutdownNow();
+        loops.shutdown();
+        downloads.shutdown();
+        apply.shutdown();
+        workers.shutdown();
+    }
+}

@@ -1,0 +1,215 @@
+package io.quorate.paxos.engine;
+
+import io.quorate.paxos.core.Message;
+import io.quorate.paxos.core.PaxosSettings;
+import io.quorate.paxos.engine.CheckpointSender.Described;
+import io.quorate.paxos.storage.AcceptorLog;
+import io.quorate.paxos.wire.Packet;
+import io.quorate.paxos.wire.PacketCodec;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ConsensusEngine;
+import io.quorate.wal.engine.EngineContext;
+import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Paxos groups of one node, with their shared log, threads and pings. Thread-safe. The engine's directory holds:
+ *
+ * <pre>
+ * log/       the acceptor log
+ * incoming/  checkpoints that are being received; deleted at start
+ * outgoing/  hard links to checkpoints that are being sent; deleted at start
+ * </pre>
+ */
+final class PaxosEngine implements ConsensusEngine {
+    private static final Logger log = LoggerFactory.getLogger(PaxosEngine.class);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+    private static final long MAX_UNREAD_BYTES = 64 << 20;
+    private static final long HOUSEKEEPING_MILLIS = 10_000;
+
+    /** Opens the acceptor log. */
+    interface LogOpener {
+        AcceptorLog open() throws IOException;
+    }
+
+    private final EngineContext node;
+    private final EngineParts parts;
+    /** A group stays here until its listener is closed. */
+    private final Map<UUID, PaxosGroup> groups = new ConcurrentHashMap<>();
+    /** The bytes of received messages that wait for an event loop. */
+    private final AtomicLong unreadBytes = new AtomicLong();
+
+    private volatile boolean closed;
+
+    private PaxosEngine(EngineContext node, LogOpener opener) throws IOException {
+        this.node = node;
+        Path incoming = node.directory().resolve("incoming");
+        DurableFiles.deleteTree(incoming);
+        CheckpointSender checkpoints =
+                new CheckpointSender(node.directory().resolve("outgoing"), this::newestCheckpoint);
+        AcceptorLog acceptorLog = opener.open();
+        acceptorLog.mended().forEach(what -> log.info("[{}] Paxos log: {}", node.self(), what));
+        EngineThreads threads = new EngineThreads(node.self());
+        PeerNetwork network = new PeerNetwork(node, threads);
+        parts = new EngineParts(
+                node.self(), threads, network, acceptorLog, checkpoints, ConcurrentHashMap.newKeySet(), incoming);
+    }
+
+    static PaxosEngine start(EngineContext node) throws IOException {
+        return start(node, () -> AcceptorLog.open(node.directory().resolve("log"), node.cluster(), node.self()));
+    }
+
+    static PaxosEngine start(EngineContext node, LogOpener opener) throws IOException {
+        PaxosEngine engine = new PaxosEngine(node, opener);
+        EngineThreads threads = engine.parts.threads();
+        threads.every(PaxosSettings.of(node.electionTimeout().toMillis()).tickMillis(), engine::tick);
+        threads.every(HOUSEKEEPING_MILLIS, () -> threads.workers().execute(engine::expireTransfers));
+        node.transport().serve(engine.new Inbox());
+        return engine;
+    }
+
+    private void tick() {
+        parts.network().tick(parts.threads().now());
+        parts.ticking().forEach(Runnable::run);
+        parts.threads().resizePools();
+    }
+
+    private void expireTransfers() {
+        try {
+            parts.checkpoints().expire(System.nanoTime());
+        } catch (IOException e) {
+            log.warn("[{}] cannot delete the links of an abandoned checkpoint transfer", node.self(), e);
+        }
+    }
+
+    private Described newestCheckpoint(UUID id) throws IOException {
+        PaxosGroup group = groups.get(id);
+        if (group == null || group.running().isEmpty()) {
+            throw new IOException("the shard is not open on " + node.self());
+        }
+        return group.newestCheckpoint();
+    }
+
+    @Override
+    public boolean holds(UUID group) {
+        return parts.log().holds(group);
+    }
+
+    @Override
+    public void open(ShardDescriptor shard, Start start) throws IOException {
+        PaxosSettings settings = PaxosProvider.settings(shard, node.electionTimeout());
+        UUID id = shard.groupId();
+        if (closed || groups.containsKey(id)) {
+            throw new IOException("cannot open shard " + shard.shard() + ": "
+                    + (closed ? "the Paxos engine is closed" : "it is open, or has not finished closing"));
+        }
+        PaxosGroup group = new PaxosGroup(shard, parts);
+        GroupListener listener = node.attach(shard, group);
+        groups.put(id, group);
+        try {
+            group.open(listener, settings, start);
+        } catch (IOException | RuntimeException | Error e) {
+            try {
+                close(id);
+            } catch (IOException suppressed) {
+                e.addSuppressed(suppressed);
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void close(UUID id) throws IOException {
+        Waits.await(beginClose(id), CLOSE_TIMEOUT, "closing the Paxos group " + id);
+    }
+
+    private CompletableFuture<Void> beginClose(UUID id) {
+        PaxosGroup group = groups.get(id);
+        return group == null
+                ? CompletableFuture.completedFuture(null)
+                : group.close().whenComplete((done, failure) -> groups.remove(id, group));
+    }
+
+    @Override
+    public void delete(UUID id) throws IOException {
+        if (groups.containsKey(id)) {
+            throw new IOException("cannot delete the Paxos group " + id + ": it is open, or has not finished closing");
+        }
+        parts.log().delete(id);
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed = true;
+        CompletableFuture<?>[] closing =
+                groups.keySet().stream().map(this::beginClose).toArray(CompletableFuture<?>[]::new);
+        try {
+            Waits.await(CompletableFuture.allOf(closing), CLOSE_TIMEOUT, "closing the Paxos groups");
+        } finally {
+            parts.threads().shutdown();
+            parts.log().close();
+        }
+    }
+
+    /** Takes what other nodes send, on the network's threads. */
+    private final class Inbox implements PeerTransport.Receiver {
+        @Override
+        public void receive(Bytes message) {
+            Packet packet = PacketCodec.decode(message);
+            if (closed || !parts.network().admit(packet)) {
+                return;
+            }
+            for (Packet.Item item : packet.items()) {
+                PaxosGroup group = groups.get(item.group());
+                ReplicaRunner runner = group == null ? null : group.running().orElse(null);
+                if (runner != null && hasRoomFor(item.message())) {
+                    int weight = PacketCodec.weight(item.message());
+                    unreadBytes.addAndGet(weight);
+                    runner.receive(packet.from(), item.message(), () -> unreadBytes.addAndGet(-weight));
+                }
+            }
+        }
+
+        /** A node that cannot keep up drops messages, and catches up later. Those without entries keep its groups alive. */
+        private boolean hasRoomFor(Message message) {
+            boolean writes = message instanceof Message.Accept accept
+                            && !accept.entries().isEmpty()
+                    || message instanceof Message.Fetched
+                    || message instanceof Message.Gathered;
+            long unread = unreadBytes.get();
+            return writes ? unread < MAX_UNREAD_BYTES && !parts.log().isCongested() : unread < 2 * MAX_UNREAD_BYTES;
+        }
+
+        @Override
+        public CompletableFuture<Bytes> answer(Bytes bytes) {
+            CheckpointRequest request = CheckpointRequest.decode(bytes);
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return parts.checkpoints().answer(request);
+                        } catch (IOException e) {
+                            throw new CompletionException(e);
+                        }
+                    },
+                    parts.threads().workers());
+        }
+
+        @Override
+        public void disconnected(String address) {
+            parts.network().disconnected(address);
+        }
+    }
+}

@@ -1,0 +1,309 @@
+package io.quorate.paxos.engine;
+
+import io.quorate.paxos.core.AcceptorState;
+import io.quorate.paxos.core.Configuration;
+import io.quorate.paxos.core.Entry;
+import io.quorate.paxos.core.PaxosSettings;
+import io.quorate.paxos.core.Prefix;
+import io.quorate.paxos.core.Progress;
+import io.quorate.paxos.core.Recovered;
+import io.quorate.paxos.core.View;
+import io.quorate.paxos.core.Vote;
+import io.quorate.paxos.engine.CheckpointSender.Described;
+import io.quorate.paxos.storage.AcceptorLogException;
+import io.quorate.paxos.storage.GroupLog;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ChosenEntry;
+import io.quorate.wal.engine.ConsensusEngine.Start;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.LogProgress;
+import io.quorate.wal.engine.Proposal;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.log.Membership;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** One Paxos replica as the node sees it, from one opening to its close. Queries read what the event loop last published. Thread-safe. */
+final class PaxosGroup implements ConsensusGroup {
+    /** Leaves room for headers below the 32 MiB that the node's transport carries. */
+    private static final int MAX_PAYLOAD_BYTES = 30 << 20;
+
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ShardDescriptor shard;
+    private final UUID id;
+    private final String name;
+    private final EngineParts engine;
+    private final Membership membership = new PaxosMembership(this::running);
+
+    private volatile GroupListener listener;
+    private volatile ReplicaRunner runner;
+    private volatile GroupLog disk;
+    /** Empty before the replica has started, and from the beginning of its close. */
+    private volatile Optional<ReplicaRunner> running = Optional.empty();
+
+    private volatile boolean electable = true;
+    private CompletableFuture<Void> closed;
+
+    PaxosGroup(ShardDescriptor shard, EngineParts engine) {
+        this.shard = shard;
+        this.id = shard.groupId();
+        this.name = engine.self() + "/" + shard.shard();
+        this.engine = engine;
+    }
+
+    /** Recovers the log and the application, and starts the replica. If this fails, the caller must {@link #close} the group. */
+    void open(GroupListener attached, PaxosSettings settings, Start start) throws IOException {
+        listener = attached;
+        runner = new ReplicaRunner(name, id, engine, settings, attached);
+        Recovered recovered;
+        Optional<StateCheckpoint> checkpoint;
+        if (engine.log().holds(id)) {
+            recovered = recover(AcceptorState.join());
+            checkpoint = attached.restore(
+                    recovered.state().committed() + recovered.votes().size());
+        } else {
+            checkpoint = attached.restore(-1);
+            recovered = recover(firstState(start, checkpoint));
+        }
+        long index = checkpoint.map(StateCheckpoint::index).orElse(-1L);
+        try {
+            runner.start(disk, new Recovered(recovered.state(), recovered.votes(), index));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(
+                    "the checkpoint of shard " + shard.shard() + " does not fit its Paxos log: " + e.getMessage(), e);
+        }
+        running = Optional.of(runner);
+        passElectable();
+    }
+
+    private AcceptorState firstState(Start start, Optional<StateCheckpoint> checkpoint) {
+        if (start == Start.JOIN) {
+            return AcceptorState.join();
+        }
+        return checkpoint
+                .map(restored -> AcceptorState.bootstrap(shard.peers(), restored.epoch(), restored.index()))
+                .orElseGet(() -> AcceptorState.bootstrap(shard.peers()));
+    }
+
+    private Recovered recover(AcceptorState first) throws IOException {
+        disk = engine.log().open(id, first, new GroupLog.Listener() {
+            @Override
+            public void durable(long sequence) {
+                runner.run((replica, now) -> replica.durable(now, sequence));
+            }
+
+            @Override
+            public void failed(AcceptorLogException failure) {
+                runner.fail(failure);
+            }
+        });
+        return disk.recover(-1);
+    }
+
+    /** Begins to close the group; may be repeated. Completes when the listener is closed. */
+    synchronized CompletableFuture<Void> close() {
+        if (closed == null) {
+            running = Optional.empty();
+            closed = runner.close().whenComplete((done, failure) -> {
+                if (disk != null) {
+                    disk.close();
+                }
+            });
+        }
+        return closed;
+    }
+
+    Optional<ReplicaRunner> running() {
+        return running;
+    }
+
+    @Override
+    public Status status() {
+        ReplicaRunner open = running.orElse(null);
+        return open == null ? Status.CLOSED : open.leadership().status();
+    }
+
+    @Override
+    public long epoch() {
+        return running.map(open -> open.view().epoch()).orElse(0L);
+    }
+
+    @Override
+    public Optional<Peer> leader() {
+        Optional<View> view = running.filter(open -> open.stopped().isEmpty()).map(ReplicaRunner::view);
+        return view.flatMap(View::leader)
+                .flatMap(leader -> view.get().configuration().member(leader).or(() -> engine.network()
+                        .addressOf(leader)
+                        .map(address -> new Peer(leader, address, Role.VOTER))));
+    }
+
+    @Override
+    public List<Peer> peers() {
+        return running.map(open -> open.view().configuration())
+                .filter(configuration -> configuration.member(engine.self()).isPresent())
+                .map(Configuration::members)
+                .orElse(List.of());
+    }
+
+    @Override
+    public LogProgress progress() {
+        return running.map(open -> {
+                    Progress at = open.progress();
+                    return new LogProgress(
+                            at.base() + 1, at.logged(), at.durable(), at.committed(), open.receivedBytes());
+                })
+                .orElse(LogProgress.NONE);
+    }
+
+    @Override
+    public long announcedCommit() {
+        return running.map(open -> open.progress().announced()).orElse(-1L);
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return running.flatMap(ReplicaRunner::problem);
+    }
+
+    @Override
+    public void propose(Proposal proposal) {
+        ReplicaRunner open = running.orElse(null);
+        long epoch = open == null ? -1 : open.leadership().proposingEpoch();
+        int length = proposal.payload().length();
+        if (epoch < 0) {
+            proposal.failed(RejectReason.NOT_LEADER, "this replica does not lead shard " + shard.shard());
+        } else if (length > MAX_PAYLOAD_BYTES) {
+            proposal.failed(
+                    RejectReason.TOO_LARGE,
+                    "an entry of " + length + " bytes is above the Paxos engine's limit of " + MAX_PAYLOAD_BYTES);
+        } else {
+            open.propose(proposal, epoch);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Long> readIndex() {
+        ReplicaRunner open = running.orElse(null);
+        if (open == null) {
+            return CompletableFuture.failedFuture(notServing());
+        }
+        CompletableFuture<Long> answer = new CompletableFuture<>();
+        open.run((replica, now) -> replica.read(now, open.requests().addRead(answer)), () -> open.requests()
+                .fail(answer, notServing()));
+        return answer;
+    }
+
+    private ReadUnavailableException notServing() {
+        return new ReadUnavailableException(
+                RejectReason.UNAVAILABLE, "the replica of shard " + shard.shard() + " is closed or has failed");
+    }
+
+    @Override
+    public CompletableFuture<Long> durableOn(Peer voter, long epoch, long index) {
+        ReplicaRunner open = running.orElse(null);
+        if (open == null) {
+            return CompletableFuture.completedFuture(-1L);
+        }
+        CompletableFuture<Long> answer = new CompletableFuture<>();
+        open.run(
+                (replica, now) -> open.requests().addQuestion(voter.id(), epoch, index, answer),
+                () -> answer.completeAsync(() -> -1L, engine.threads().workers()));
+        return answer;
+    }
+
+    @Override
+    public Optional<ChosenEntry> read(long index) throws IOException {
+        Optional<Prefix> prefix = prefixAt(index);
+        Optional<Entry> entry = prefix.isEmpty() ? Optional.empty() : stored(index);
+        if (entry.isPresent() && entry.get() instanceof Entry.Share) {
+            disk.flush(); // The full copy is written just before the delivery.
+            entry = stored(index);
+        }
+        if (entry.isPresent() && !entry.get().isWhole()) {
+            throw new IOException("this replica has only a share or a damaged record of entry " + index + " of shard "
+                    + shard.shard() + "; read it on another replica"
+                    + engine.log().problem().map(why -> " (" + why + ")").orElse(""));
+        }
+        return entry.map(whole ->
+                new ChosenEntry(prefix.get().epoch(), index, prefix.get().payloadOf(whole)));
+    }
+
+    private Optional<Entry> stored(long index) {
+        if (index <= runner.progress().base()) {
+            return Optional.empty();
+        }
+        return disk.read(index, index, 1).stream().findFirst().map(Vote::entry);
+    }
+
+    private Optional<Prefix> prefixAt(long index) throws IOException {
+        ReplicaRunner open = running.orElseThrow(() -> new IOException("shard " + shard.shard() + " is closed here"));
+        return Waits.await(open.ask(replica -> replica.prefixAt(index)), ASK_TIMEOUT, "the Paxos replica " + name);
+    }
+
+    /** Returns the newest checkpoint for another member. Blocks. */
+    Described newestCheckpoint() throws IOException {
+        StateCheckpoint checkpoint =
+                listener.newestCheckpoint().orElseThrow(() -> new IOException(name + " has no checkpoint yet"));
+        Prefix prefix = prefixAt(checkpoint.index())
+                .orElseThrow(() -> new IOException("the log of " + name + " does not continue its checkpoint"));
+        return new Described(checkpoint, prefix);
+    }
+
+    @Override
+    public CompletableFuture<Void> compact(Duration timeout) {
+        ReplicaRunner open = running.orElse(null);
+        if (open == null) {
+            return CompletableFuture.failedFuture(notServing());
+        }
+        return open.applyQueue()
+                .call(() -> listener.compactableUpTo(open.progress().slowest()))
+                .thenCompose(covered -> {
+                    long upTo = Math.min(covered, engine.checkpoints().oldestSent(id));
+                    CompletableFuture<Void> trimmed = new CompletableFuture<>();
+                    open.post(
+                            (replica, now) -> {
+                                open.requests().addCompaction(trimmed);
+                                replica.compact(now, upTo);
+                            },
+                            () -> open.requests().fail(trimmed, notServing()));
+                    return trimmed;
+                })
+                .orTimeout(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public Membership membership() {
+        return membership;
+    }
+
+    @Override
+    public void setElectable(boolean wanted) {
+        electable = wanted;
+        passElectable();
+    }
+
+    private void passElectable() {
+        running.ifPresent(open -> open.post((replica, now) -> replica.setElectable(now, electable)));
+    }
+
+    @Override
+    public void campaign() {
+        running.ifPresent(open -> open.post((replica, now) -> replica.campaign(now)));
+    }
+
+    @Override
+    public void hurry() {
+        running.ifPresent(open -> open.run((replica, now) -> replica.hurry(now)));
+    }
+}

@@ -1,0 +1,209 @@
+package io.quorate.paxos.engine;
+
+import io.quorate.paxos.core.Liveness;
+import io.quorate.paxos.core.Message;
+import io.quorate.paxos.core.PeerEvent;
+import io.quorate.paxos.core.Ping;
+import io.quorate.paxos.wire.Packet;
+import io.quorate.paxos.wire.PacketCodec;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.EngineContext;
+import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
+
+/**
+ * Knows the other nodes for all groups: their addresses, and whether they are reachable. One exchange of pings per pair of nodes stands
+ * for the heartbeats of all their groups. Thread-safe; the timer thread owns the {@link Liveness} and the subscriptions.
+ */
+final class PeerNetwork {
+    private static final long FORGET_MILLIS = 60_000;
+
+    private static final class Link {
+        private volatile String address;
+        /** A message has arrived since the last tick. */
+        private volatile boolean spoke;
+
+        private Ping lastPing;
+        private int groups;
+        private long usedAt;
+
+        private Link(String address, long now) {
+            this.address = address;
+            this.usedAt = now;
+        }
+    }
+
+    private final PeerId self;
+    private final PeerTransport transport;
+    private final EngineThreads threads;
+    private final Liveness liveness;
+    private final Map<PeerId, Link> links = new ConcurrentHashMap<>();
+    private final Map<Subscription, Set<PeerId>> subscriptions = new HashMap<>();
+    /** A node knows only where it listens. It learns where others reach it from a configuration or a packet; null until then. */
+    private volatile String ownAddress;
+
+    PeerNetwork(EngineContext node, EngineThreads threads) {
+        this.self = node.self();
+        this.transport = node.transport();
+        this.threads = threads;
+        long start = ThreadLocalRandom.current().nextLong();
+        this.liveness =
+                new Liveness(threads.now(), start, node.electionTimeout().toMillis(), new Liveness.Output() {
+                    @Override
+                    public void ping(PeerId to, Ping ping) {
+                        send(to, Optional.of(ping), List.of());
+                    }
+
+                    @Override
+                    public void changed(PeerId peer, PeerEvent event) {
+                        subscriptions.keySet().forEach(group -> group.events.accept(peer, event));
+                    }
+                });
+    }
+
+    /** One group's interest in other nodes. */
+    final class Subscription {
+        private final BiConsumer<PeerId, PeerEvent> events;
+
+        private Subscription(BiConsumer<PeerId, PeerEvent> events) {
+            this.events = events;
+        }
+
+        /** Replaces the peers that the group needs. Their addresses are known when this call returns. */
+        void watch(List<Peer> peers) {
+            peers.stream().filter(peer -> peer.id().equals(self)).forEach(peer -> ownAddress = peer.address());
+            List<Peer> others =
+                    peers.stream().filter(peer -> !peer.id().equals(self)).toList();
+            others.forEach(peer -> link(peer.id(), peer.address()).address = peer.address());
+            threads.onTimer(() -> replaceWatched(this, others));
+        }
+
+        /** @param led true if other nodes may still take this replica for their leader */
+        void cancel(boolean led) {
+            threads.onTimer(() -> {
+                replaceWatched(this, List.of());
+                subscriptions.remove(this);
+                if (led) {
+                    liveness.groupClosed();
+                }
+            });
+        }
+    }
+
+    /** Reports the peers that are reachable now, and then every change. The consumer must not block. */
+    Subscription subscribe(BiConsumer<PeerId, PeerEvent> events) {
+        Subscription subscription = new Subscription(events);
+        threads.onTimer(() -> {
+            subscriptions.put(subscription, new HashSet<>());
+            liveness.reachable().forEach(peer -> events.accept(peer, PeerEvent.REACHABLE));
+        });
+        return subscription;
+    }
+
+    private void replaceWatched(Subscription subscription, List<Peer> peers) {
+        Set<PeerId> before = subscriptions.get(subscription);
+        if (before == null) {
+            return;
+        }
+        Set<PeerId> after = new HashSet<>();
+        for (Peer peer : peers) {
+            if (after.add(peer.id())) {
+                link(peer.id(), peer.address()).groups++;
+                liveness.watch(peer.id());
+            }
+        }
+        for (PeerId peer : before) {
+            Link link = links.get(peer);
+            link.usedAt = threads.now();
+            if (--link.groups == 0) {
+                liveness.unwatch(peer);
+            }
+        }
+        subscriptions.put(subscription, after);
+    }
+
+    private Link link(PeerId peer, String address) {
+        Link link = links.get(peer);
+        return link != null ? link : links.computeIfAbsent(peer, id -> new Link(address, threads.now()));
+    }
+
+    Optional<String> addressOf(PeerId peer) {
+        return Optional.ofNullable(links.get(peer)).map(link -> link.address);
+    }
+
+    /** Sends a message, or loses it; the core repeats what matters. */
+    void send(PeerId to, UUID group, Message message) {
+        send(to, Optional.empty(), List.of(new Packet.Item(group, message)));
+    }
+
+    private void send(PeerId to, Optional<Ping> ping, List<Packet.Item> items) {
+        Link link = links.get(to);
+        if (link != null && ownAddress != null) {
+            String address = link.address;
+            transport.send(address, PacketCodec.encode(new Packet(self, ownAddress, to, address, ping, items)));
+        }
+    }
+
+    CompletableFuture<Bytes> call(PeerId to, Bytes request, Duration timeout) {
+        return addressOf(to)
+                .map(address -> transport.call(address, request, timeout))
+                .orElseGet(() -> CompletableFuture.failedFuture(new IOException("no address of " + to + " is known")));
+    }
+
+    /** Notes that a packet has arrived. Returns false if it is meant for another incarnation of this node. */
+    boolean admit(Packet packet) {
+        if (!packet.to().equals(self)) {
+            return false;
+        }
+        if (ownAddress == null) {
+            ownAddress = packet.toAddress();
+        }
+        Link link = link(packet.from(), packet.fromAddress());
+        if (!packet.items().isEmpty() && !link.spoke) {
+            link.spoke = true;
+        }
+        packet.ping()
+                .ifPresent(ping -> threads.onTimer(() -> {
+                    link.lastPing = ping;
+                    link.usedAt = threads.now();
+                    liveness.receive(link.usedAt, packet.from(), ping);
+                }));
+        return true;
+    }
+
+    void disconnected(String address) {
+        threads.onTimer(() -> links.forEach((peer, link) -> {
+            if (link.address.equals(address)) {
+                link.lastPing = null;
+                liveness.streamBroke(peer);
+            }
+        }));
+    }
+
+    /** Runs on the timer thread. */
+    void tick(long now) {
+        links.forEach((peer, link) -> {
+            // Pings wait in line behind large entries, so any message counts as a repetition of the last ping.
+            if (link.spoke && link.lastPing != null) {
+                liveness.receive(now, peer, link.lastPing);
+            }
+            link.spoke = false;
+        });
+        liveness.tick(now);
+        links.values().removeIf(link -> link.groups == 0 && now - link.usedAt > FORGET_MILLIS);
+    }
+}

@@ -1,0 +1,363 @@
+package io.quorate.paxos.engine;
+
+import io.quorate.paxos.core.Action;
+import io.quorate.paxos.core.Message;
+import io.quorate.paxos.core.PaxosReplica;
+import io.quorate.paxos.core.PaxosSettings;
+import io.quorate.paxos.core.Progress;
+import io.quorate.paxos.core.Recovered;
+import io.quorate.paxos.core.View;
+import io.quorate.paxos.core.Vote;
+import io.quorate.paxos.storage.GroupLog;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.Proposal;
+import io.quorate.wal.log.RejectReason;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Feeds events to one {@link PaxosReplica} on its event loop, and carries out the actions. After a failure of the log, or a bug, the
+ * replica stops: it takes no event and sends nothing, as if its node had crashed. Thread-safe.
+ */
+final class ReplicaRunner {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaRunner.class);
+    private static final Runnable NOTHING = () -> {};
+
+    /** One call of the core. */
+    interface Event {
+        void run(PaxosReplica replica, long now);
+    }
+
+    private final String name;
+    private final UUID group;
+    private final EngineParts engine;
+    private final PaxosSettings settings;
+    private final GroupListener listener;
+    private final EventLoop loop;
+    private final ApplyQueue applyQueue;
+    private final Leadership leadership;
+    private final Proposals proposals;
+    private final Requests requests;
+    private final CheckpointCatchUp catchUp;
+    private final Queue<Action> actions = new ArrayDeque<>();
+    private final AtomicBoolean tickQueued = new AtomicBoolean();
+    private final Runnable ticker = this::tick;
+
+    /** Null until {@link #start}. Only the loop uses this field and the next three. */
+    private PaxosReplica replica;
+
+    private GroupLog disk;
+    private PeerNetwork.Subscription peers;
+    private boolean ticking;
+
+    private volatile View view;
+    private volatile Progress progress;
+    private volatile Optional<String> problem = Optional.empty();
+    private volatile Optional<String> stopped = Optional.empty();
+
+    ReplicaRunner(String name, UUID group, EngineParts engine, PaxosSettings settings, GroupListener listener) {
+        this.name = name;
+        this.group = group;
+        this.engine = engine;
+        this.settings = settings;
+        this.listener = listener;
+        this.loop = new EventLoop(engine.threads().loops());
+        this.applyQueue = new ApplyQueue(name, listener, engine.threads().apply(), new ApplyQueue.Outcomes() {
+            @Override
+            public void applied(long index) {
+                run((core, now) -> core.applied(now, index));
+            }
+
+            @Override
+            public void halted(long index) {
+                post((core, now) -> {
+                    core.halted(now, index);
+                    proposals.failAfter(-1, RejectReason.UNAVAILABLE, "the leader has halted");
+                });
+            }
+        });
+        this.leadership = new Leadership(engine.self(), listener);
+        this.proposals = new Proposals(engine.threads().workers());
+        this.requests = new Requests(engine.threads().workers());
+        this.catchUp = new CheckpointCatchUp(name, group, engine, this);
+    }
+
+    /**
+     * Creates the replica. It must be called before any event is given to this runner.
+     *
+     * @throws IllegalArgumentException if the checkpoint does not fit the log
+     */
+    void start(GroupLog opened, Recovered recovered) {
+        PaxosReplica created = new PaxosReplica(
+                engine.threads().now(), engine.self(), settings, recovered, new SplittableRandom(), actions::add);
+        view = created.view();
+        progress = created.progress();
+        loop.post(() -> {
+            disk = opened;
+            replica = created;
+            step((core, now) -> subscribe(), NOTHING);
+        });
+    }
+
+    private void subscribe() {
+        peers = engine.network().subscribe((peer, event) -> post((core, now) -> core.peerChanged(now, peer, event)));
+        changed(view);
+    }
+
+    /** Runs an event, on this thread if the loop is idle. Coding takes too long for a thread that is only lent. */
+    void run(Event event) {
+        run(event, NOTHING);
+    }
+
+    /** @param ifStopped runs on the loop in place of the event if the replica has stopped */
+    void run(Event event, Runnable ifStopped) {
+        if (settings.dataShares() == 0) {
+            loop.run(() -> step(event, ifStopped));
+        } else {
+            post(event, ifStopped);
+        }
+    }
+
+    /** Runs an event on another thread. */
+    void post(Event event) {
+        post(event, NOTHING);
+    }
+
+    void post(Event event, Runnable ifStopped) {
+        loop.post(() -> step(event, ifStopped));
+    }
+
+    /** Asks the replica a question that changes nothing. It answers also after it has stopped. */
+    <T> CompletableFuture<T> ask(Function<PaxosReplica, T> question) {
+        return CompletableFuture.supplyAsync(
+                () -> question.apply(replica), loop.isCurrentThread() ? Runnable::run : loop::run);
+    }
+
+    void receive(PeerId from, Message message, Runnable done) {
+        run(
+                (core, now) -> {
+                    done.run();
+                    core.receive(now, from, message);
+                },
+                done);
+    }
+
+    /** Proposes, unless the epoch in which the node saw this replica lead has ended meanwhile. */
+    void propose(Proposal proposal, long epoch) {
+        Runnable refuse =
+                () -> proposals.fail(List.of(proposal), RejectReason.NOT_LEADER, "this replica does not lead any more");
+        run(
+                (core, now) -> {
+                    if (leadership.proposingEpoch() == epoch) {
+                        proposals.add(proposal);
+                    } else {
+                        refuse.run();
+                    }
+                },
+                refuse);
+    }
+
+    private void tick() {
+        if (tickQueued.compareAndSet(false, true)) {
+            post((core, now) -> {
+                tickQueued.set(false);
+                core.tick(now);
+                requests.answerQuestions(core, true);
+            });
+        }
+    }
+
+    private void step(Event event, Runnable ifStopped) {
+        if (stopped.isPresent()) {
+            ifStopped.run();
+            return;
+        }
+        try {
+            long now = engine.threads().now();
+            event.run(replica, now);
+            act();
+            while (proposals.anyWaits() && !engine.log().isCongested() && proposals.placeNext(replica, now)) {
+                act();
+            }
+            if (requests.hasQuestions()) {
+                requests.answerQuestions(replica, false);
+            }
+            problem = replica.problem();
+            setTicking(!replica.isIdle() || proposals.anyWaits() || requests.hasQuestions());
+        } catch (RuntimeException | Error e) {
+            log.error("[{}] the Paxos replica stops", name, e);
+            failNow(e);
+        }
+    }
+
+    private void act() {
+        // Whatever an action sets off must already see the state that led to it.
+        progress = replica.progress();
+        if (replica.view() != view) {
+            changed(replica.view());
+        }
+        boolean delivered = false;
+        for (Action action = actions.poll(); action != null; action = actions.poll()) {
+            delivered |= action instanceof Action.Deliver;
+            act(action);
+        }
+        if (delivered) {
+            applyQueue.wake();
+        }
+    }
+
+    private void act(Action action) {
+        if (action instanceof Action.Send send) {
+            engine.network().send(send.to(), group, send.message());
+        } else if (action instanceof Action.Persist persist) {
+            disk.append(persist.sequence(), persist.record());
+        } else if (action instanceof Action.Deliver deliver) {
+            applyQueue.deliver(proposals.chosen(deliver));
+        } else if (action instanceof Action.ReadConfirmed confirmed) {
+            requests.confirmed(confirmed);
+        } else if (action instanceof Action.ReadFailed failed) {
+            requests.failed(failed);
+        } else if (action instanceof Action.Load load) {
+            load(load, disk);
+        } else if (action instanceof Action.Trim) {
+            requests.trimmed();
+        } else if (action instanceof Action.Ready ready) {
+            leadership.ready(ready.epoch(), applyQueue);
+        } else if (action instanceof Action.Deposed deposed) {
+            leadership.deposed();
+            proposals.failAfter(deposed.committed(), RejectReason.NOT_LEADER, "the leader's epoch has ended");
+        } else if (action instanceof Action.FetchCheckpoint fetch) {
+            catchUp.fetch(fetch);
+        } else if (action instanceof Action.InstallCheckpoint) {
+            proposals.failAfter(-1, RejectReason.NOT_LEADER, "the former leader has fallen behind");
+            catchUp.install(applyQueue, listener);
+        } else if (action instanceof Action.DiscardCheckpoint) {
+            catchUp.discard();
+        } else if (action instanceof Action.Pause pause) {
+            leadership.pause(pause.id(), () -> post((core, now) -> core.paused(now, pause.id())));
+        } else if (action instanceof Action.Finished finished) {
+            leadership.finished(finished.id());
+            requests.finished(finished);
+        } else if (!(action instanceof Action.ViewChanged)) {
+            throw new AssertionError("unhandled: " + action);
+        }
+    }
+
+    private void load(Action.Load load, GroupLog from) {
+        engine.threads().workers().execute(() -> {
+            try {
+                List<Vote> votes = from.read(load.from(), load.to(), load.maxBytes());
+                post((core, now) -> core.loaded(now, load.id(), votes));
+            } catch (RuntimeException | Error e) {
+                fail(e);
+            }
+        });
+    }
+
+    private void changed(View next) {
+        View last = view;
+        view = next;
+        if (next.status() != last.status() || !next.leader().equals(last.leader())) {
+            String leader = next.leader().map(PeerId::toString).orElse("none");
+            log.info("[{}] {} -> {} epoch={} leader={}", name, last.status(), next.status(), next.epoch(), leader);
+        }
+        if (!next.configuration().equals(last.configuration())) {
+            log.info("[{}] members are {}", name, next.configuration().members());
+        }
+        List<Peer> needed = new ArrayList<>(next.configuration().members());
+        next.newcomer().ifPresent(needed::add);
+        peers.watch(needed);
+        leadership.changed(next);
+    }
+
+    private void setTicking(boolean wanted) {
+        if (wanted && !ticking) {
+            engine.ticking().add(ticker);
+        } else if (ticking && !wanted) {
+            engine.ticking().remove(ticker);
+        }
+        ticking = wanted;
+    }
+
+    /** Stops the replica, and tells the node why. */
+    void fail(Throwable cause) {
+        loop.post(() -> failNow(cause));
+    }
+
+    private void failNow(Throwable cause) {
+        if (stopped.isEmpty()) {
+            problem = Optional.of("the Paxos replica has stopped: " + cause);
+            stop(problem.get());
+            listener.logFailed(cause);
+        }
+    }
+
+    /** Stops the replica, and completes when the listener is closed. */
+    CompletableFuture<Void> close() {
+        return CompletableFuture.runAsync(() -> stop("the replica is closed"), loop::post)
+                .handle((done, failure) -> applyQueue.close())
+                .thenCompose(closed -> closed);
+    }
+
+    private void stop(String why) {
+        if (stopped.isPresent()) {
+            return;
+        }
+        stopped = Optional.of(why);
+        actions.clear();
+        setTicking(false);
+        catchUp.discard();
+        requests.abandon(why);
+        proposals.failAfter(-1, RejectReason.UNAVAILABLE, why);
+        if (peers != null) {
+            peers.cancel(leadership.status().leads());
+        }
+        leadership.stop();
+    }
+
+    /** Returns why the replica takes no more events. */
+    Optional<String> stopped() {
+        return stopped;
+    }
+
+    View view() {
+        return view;
+    }
+
+    Progress progress() {
+        return progress;
+    }
+
+    Optional<String> problem() {
+        return problem;
+    }
+
+    long receivedBytes() {
+        return catchUp.receivedBytes();
+    }
+
+    Leadership leadership() {
+        return leadership;
+    }
+
+    ApplyQueue applyQueue() {
+        return applyQueue;
+    }
+
+    /** Only an event may use the result. */
+    Requests requests() {
+        return requests;
+    }
+}

@@ -1,0 +1,174 @@
+package io.quorate.paxos.engine;
+
+import io.quorate.paxos.storage.AcceptorLog;
+import io.quorate.paxos.wire.Packet;
+import io.quorate.paxos.wire.PacketCodec;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.Generation;
+import io.quorate.topology.Incarnation;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ConsensusEngine;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.EngineContext;
+import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.io.Directory;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Predicate;
+
+/** Real engines on real files, which a thread connects in place of a network. */
+final class LocalNodes implements AutoCloseable {
+    private static final ClusterId CLUSTER = new ClusterId(new UUID(7, 7));
+    private static final AcceptorLog.Limits SMALL_SEGMENTS =
+            new AcceptorLog.Limits(4096, 1 << 20, Duration.ofSeconds(30));
+
+    /** Sees every packet, and drops those for which it returns false. */
+    volatile Predicate<Packet> passes = packet -> true;
+
+    private final Path root;
+    private final Map<String, Node> running = new ConcurrentHashMap<>();
+    private final ExecutorService network = Executors.newSingleThreadExecutor();
+
+    LocalNodes(Path root) {
+        this.root = root;
+    }
+
+    static Peer peer(int number) {
+        return new Peer(new PeerId(new NodeId("n" + number), new Incarnation(1)), "n" + number + ":1", Role.VOTER);
+    }
+
+    static ShardDescriptor shard(String name, List<Peer> members) {
+        return new ShardDescriptor(CLUSTER, new ShardId(name), Generation.FIRST, "texts", members)
+                .withConsensus(Consensus.of("paxos"));
+    }
+
+    Node start(Peer peer) throws IOException {
+        Node node = new Node(peer);
+        Files.createDirectories(node.directory());
+        node.engine = new PaxosProvider().start(node);
+        running.put(peer.address(), node);
+        return node;
+    }
+
+    /** Starts a node whose acceptor log is on a disk of the test's choice. */
+    Node start(Peer peer, Directory disk) throws IOException {
+        Node node = new Node(peer);
+        node.engine = PaxosEngine.start(node, () -> AcceptorLog.open(disk, CLUSTER, peer.id(), SMALL_SEGMENTS));
+        running.put(peer.address(), node);
+        return node;
+    }
+
+    Node node(Peer peer) {
+        return running.get(peer.address());
+    }
+
+    List<Node> all() {
+        return List.copyOf(running.values());
+    }
+
+    void stop(Node node) throws IOException {
+        running.remove(node.peer.address());
+        node.engine.close();
+        running.values().forEach(other -> other.receiver.disconnected(node.peer.address()));
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Node node : all()) {
+            stop(node);
+        }
+        network.shutdownNow();
+    }
+
+    /** One node, as its engine sees it. */
+    final class Node implements EngineContext, PeerTransport {
+        final Peer peer;
+        ConsensusEngine engine;
+        private final Map<ShardId, RecordingReplica> replicas = new ConcurrentHashMap<>();
+        private volatile Receiver receiver;
+
+        private Node(Peer peer) {
+            this.peer = peer;
+        }
+
+        RecordingReplica replica(ShardDescriptor shard) {
+            return replicas.get(shard.shard());
+        }
+
+        @Override
+        public ClusterId cluster() {
+            return CLUSTER;
+        }
+
+        @Override
+        public PeerId self() {
+            return peer.id();
+        }
+
+        @Override
+        public Path directory() {
+            return root.resolve(peer.id().toString());
+        }
+
+        @Override
+        public Duration electionTimeout() {
+            return Duration.ofMillis(500);
+        }
+
+        @Override
+        public int maxPayloadBytes() {
+            return 1 << 20;
+        }
+
+        @Override
+        public PeerTransport transport() {
+            return this;
+        }
+
+        @Override
+        public GroupListener attach(ShardDescriptor shard, ConsensusGroup group) {
+            RecordingReplica replica = new RecordingReplica(group, root.resolve(peer.id() + "-" + shard.shard()));
+            replicas.put(shard.shard(), replica);
+            return replica;
+        }
+
+        @Override
+        public void serve(Receiver next) {
+            receiver = next;
+        }
+
+        @Override
+        public boolean send(String address, Bytes message) {
+            Node to = running.get(address);
+            if (to != null && passes.test(PacketCodec.decode(message))) {
+                network.execute(() -> to.receiver.receive(message));
+            }
+            return to != null;
+        }
+
+        @Override
+        public CompletableFuture<Bytes> call(String address, Bytes request, Duration timeout) {
+            Node to = running.get(address);
+            return to == null
+                    ? CompletableFuture.failedFuture(new IOException(address + " is down"))
+                    : to.receiver.answer(request);
+        }
+    }
+}

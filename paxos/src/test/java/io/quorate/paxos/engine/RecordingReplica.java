@@ -1,0 +1,157 @@
+package io.quorate.paxos.engine;
+
+import io.quorate.wal.engine.ChosenEntry;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.Proposal;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.RejectReason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+
+/** The node's side of a group, with a list of texts as its state. A checkpoint is a file with the epoch, the index and the texts. */
+final class RecordingReplica implements GroupListener {
+    final ConsensusGroup group;
+    final List<String> texts = new CopyOnWriteArrayList<>();
+    final CompletableFuture<Throwable> logFailure = new CompletableFuture<>();
+    /** May block; false halts the replica. */
+    volatile Predicate<String> applies = text -> true;
+
+    volatile int installed;
+    volatile boolean closed;
+
+    private final Path directory;
+    private long epoch;
+    private long index = -1;
+
+    /** A proposal whose future gives its index. */
+    private record Append(Bytes payload, CompletableFuture<Long> index) implements Proposal {
+        @Override
+        public boolean tryHandOver() {
+            return true;
+        }
+
+        @Override
+        public void placed(long epoch, long at) {
+            // Only the delivery counts here.
+        }
+
+        @Override
+        public void failed(RejectReason reason, String message) {
+            index.completeExceptionally(new IOException(reason + ": " + message));
+        }
+    }
+
+    RecordingReplica(ConsensusGroup group, Path directory) {
+        this.group = group;
+        this.directory = directory;
+    }
+
+    CompletableFuture<Long> append(String text) {
+        Append append = new Append(Bytes.utf8(text), new CompletableFuture<>());
+        group.propose(append);
+        return append.index();
+    }
+
+    synchronized void checkpoint() throws IOException {
+        Files.createDirectories(directory);
+        Bytes state = Bytes.utf8(epoch + "\n" + index + "\n" + String.join("\n", texts));
+        DurableFiles.replace(directory.resolve("state"), state.buffer());
+    }
+
+    @Override
+    public synchronized Optional<StateCheckpoint> restore(long logEnd) throws IOException {
+        Optional<StateCheckpoint> newest = newestCheckpoint();
+        if (newest.isPresent()) {
+            epoch = newest.get().epoch();
+            index = newest.get().index();
+            texts.clear();
+            texts.addAll(Files.readAllLines(directory.resolve("state")).stream()
+                    .skip(2)
+                    .toList());
+        }
+        return newest;
+    }
+
+    @Override
+    public boolean apply(ChosenEntry entry, boolean more) {
+        String text = entry.payload().utf8();
+        if (!text.isEmpty() && !applies.test(text)) {
+            entry.proposal().ifPresent(proposal -> proposal.failed(RejectReason.UNAVAILABLE, "halted"));
+            return false;
+        }
+        synchronized (this) {
+            if (entry.index() != index + 1 || entry.epoch() < epoch) {
+                throw new IllegalStateException(entry + " does not follow index " + index + " in epoch " + epoch);
+            }
+            epoch = entry.epoch();
+            index = entry.index();
+            if (!text.isEmpty()) {
+                texts.add(text);
+            }
+        }
+        entry.proposal().ifPresent(proposal -> ((Append) proposal).index().complete(entry.index()));
+        return true;
+    }
+
+    @Override
+    public Optional<StateCheckpoint> newestCheckpoint() throws IOException {
+        if (!Files.exists(directory.resolve("state"))) {
+            return Optional.empty();
+        }
+        List<String> lines = Files.readAllLines(directory.resolve("state"));
+        return Optional.of(new StateCheckpoint(Long.parseLong(lines.get(0)), Long.parseLong(lines.get(1)), directory));
+    }
+
+    @Override
+    public boolean install(StateCheckpoint received) throws IOException {
+        DurableFiles.deleteTree(directory);
+        Files.move(received.directory(), directory);
+        restore(-1);
+        installed++;
+        return true;
+    }
+
+    @Override
+    public long compactableUpTo(long slowest) throws IOException {
+        return newestCheckpoint().map(StateCheckpoint::index).orElse(-1L);
+    }
+
+    @Override
+    public void leaderReady() {
+        // The tests ask the group for its status.
+    }
+
+    @Override
+    public void leaderLost() {
+        // No append is queued here.
+    }
+
+    @Override
+    public void logFailed(Throwable cause) {
+        logFailure.complete(cause);
+    }
+
+    @Override
+    public CompletableFuture<Void> pauseProposals() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void resumeProposals() {
+        // No append is queued here.
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+    }
+}
