@@ -20,6 +20,7 @@ import io.quorate.statemachine.service.ShardLocator;
 import io.quorate.statemachine.service.ShipService;
 import io.quorate.statemachine.service.StreamLimits;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
@@ -63,6 +64,7 @@ public final class InProcessCluster implements AutoCloseable {
     private final RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.lan());
     private final Map<String, Peer> peers = new TreeMap<>();
     private final Map<String, RatisShardHost> running = new ConcurrentSkipListMap<>();
+    private Consensus consensus = Consensus.RAFT;
 
     public InProcessCluster(
             Path directory, List<Supplier<Application>> applications, UnaryOperator<HostConfig> tuning) {
@@ -77,6 +79,12 @@ public final class InProcessCluster implements AutoCloseable {
         this.directory = directory;
         this.applications = applications;
         this.tuning = tuning;
+    }
+
+    /** Chooses the engine of the shards that are bootstrapped from now on. */
+    public InProcessCluster using(Consensus engine) {
+        consensus = engine;
+        return this;
     }
 
     /** Starts nodes n1, n2, ... and founds a shard on all of them. */
@@ -111,8 +119,12 @@ public final class InProcessCluster implements AutoCloseable {
         return openEverywhere(new ShardDescriptor(cluster, new ShardId(shard), Generation.FIRST, application, members));
     }
 
-    private ShardDescriptor openEverywhere(ShardDescriptor descriptor) {
+    private ShardDescriptor openEverywhere(ShardDescriptor shard) {
+        ShardDescriptor descriptor = shard.withConsensus(consensus);
         descriptor.peers().forEach(peer -> found(peer.id().node().value(), descriptor));
+        if (!consensus.equals(Consensus.RAFT)) { // as 'shards create' does; a new Paxos group waits long for it
+            host(descriptor.voters().get(0).id().node().value()).leadFirst(descriptor.groupId());
+        }
         return descriptor;
     }
 

@@ -3,6 +3,7 @@ package io.quorate.tests.contract;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.tests.contract.FaultyLog.Fault;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
 import io.quorate.wal.log.ReplicatedLog;
 import java.nio.file.Path;
@@ -14,9 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class RaftLogContractTest extends ReplicatedLogContract {
-    private static final int TOO_LARGE = 4 << 20;
-
+class RaftLogContractTest extends HostedLogContract {
     @TempDir
     static Path directory;
 
@@ -24,7 +23,7 @@ class RaftLogContractTest extends ReplicatedLogContract {
 
     @BeforeAll
     static void found() {
-        logs = new RaftLogs(directory);
+        logs = new RaftLogs(directory, Consensus.RAFT);
     }
 
     @AfterAll
@@ -33,38 +32,8 @@ class RaftLogContractTest extends ReplicatedLogContract {
     }
 
     @Override
-    protected List<ReplicatedLog> replicas() {
-        return logs.replicas();
-    }
-
-    @Override
-    protected ReplicatedLog leader() {
-        return logs.leader();
-    }
-
-    @Override
-    protected ReplicatedLog closeable() {
-        return logs.alone();
-    }
-
-    @Override
-    protected ReplicatedLog reopened(ReplicatedLog closeable) {
-        return logs.reopened(closeable);
-    }
-
-    @Override
-    protected Peer newcomer(ReplicatedLog closeable) {
-        return logs.newcomer(closeable);
-    }
-
-    @Override
-    protected ReplicatedLog leaderOfNobody() {
-        return logs.leaderOfNobody();
-    }
-
-    @Override
-    protected int tooLarge() {
-        return TOO_LARGE;
+    RaftLogs logs() {
+        return logs;
     }
 
     /** The same replicas, each behind a fault. */

@@ -3,6 +3,7 @@ package io.quorate.tests.contract;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.tests.cluster.InProcessCluster;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -17,7 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Logs of the Raft mode for the contract suite: one shared shard on three nodes, and others on some of them. */
+/** Logs of one engine on real nodes, for the contract suite: one shared shard on three nodes, and others on some of them. */
 final class RaftLogs implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -25,8 +26,8 @@ final class RaftLogs implements AutoCloseable {
     private final ShardDescriptor shared;
     private int others;
 
-    RaftLogs(Path directory) {
-        cluster = new InProcessCluster(directory, List.of(Ledger::new), RaftLogs::slowToGiveUp);
+    RaftLogs(Path directory, Consensus engine) {
+        cluster = new InProcessCluster(directory, List.of(Ledger::new), RaftLogs::slowToGiveUp).using(engine);
         shared = cluster.found(3, "s1", Ledger.NAME);
     }
 
