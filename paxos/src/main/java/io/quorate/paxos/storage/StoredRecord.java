@@ -79,7 +79,7 @@ sealed interface StoredRecord {
         } else {
             throw new AssertionError("unhandled: " + this);
         }
-        return new Encoded(this, LogRecord.sessionless(EntryKind.USER, out.toBytes()));
+        return new Encoded(this, LogRecord.joining(EntryKind.USER, out.parts()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.quorate.wal.log;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * What a writer submits: one command with the writer's session and sequence, in its encoded form. The bytes that the client
@@ -49,6 +50,21 @@ public final class LogRecord {
         return of(kind, WriterId.NONE, 0, 0, payload);
     }
 
+    /** Encodes a command outside any session whose payload is the parts in their order. Each part is copied once. */
+    public static LogRecord joining(EntryKind kind, List<Bytes> parts) {
+        long payloadBytes = 0;
+        for (Bytes part : parts) {
+            payloadBytes += part.length();
+        }
+        byte[] bytes = allocate(payloadBytes);
+        int at = HEADER_BYTES;
+        for (Bytes part : parts) {
+            part.copyTo(bytes, at);
+            at += part.length();
+        }
+        return finish(bytes, kind, WriterId.NONE, 0, 0);
+    }
+
     /**
      * Encodes a record.
      *
@@ -57,12 +73,22 @@ public final class LogRecord {
      */
     public static LogRecord of(EntryKind kind, WriterId writer, long sequence, long lowWater, Bytes payload) {
         checkNumbers(writer.value(), sequence, sequence - lowWater);
-        if (payload.length() > MAX_BYTES - HEADER_BYTES) {
+        byte[] bytes = allocate(payload.length());
+        payload.copyTo(bytes, HEADER_BYTES);
+        return finish(bytes, kind, writer, sequence, lowWater);
+    }
+
+    private static byte[] allocate(long payloadBytes) {
+        if (payloadBytes > MAX_BYTES - HEADER_BYTES) {
             throw new IllegalArgumentException(
-                    "record with " + payload.length() + " bytes of payload exceeds " + MAX_BYTES + " bytes");
+                    "record with " + payloadBytes + " bytes of payload exceeds " + MAX_BYTES + " bytes");
         }
-        int length = HEADER_BYTES + payload.length();
-        byte[] bytes = new byte[length];
+        return new byte[HEADER_BYTES + (int) payloadBytes];
+    }
+
+    /** Writes the header before a payload that is already in the array. */
+    private static LogRecord finish(byte[] bytes, EntryKind kind, WriterId writer, long sequence, long lowWater) {
+        int length = bytes.length;
         ByteBuffer.wrap(bytes)
                 .putInt(length)
                 .putInt(0)
@@ -72,7 +98,6 @@ public final class LogRecord {
                 .putInt((int) (sequence - lowWater))
                 .putLong(writer.value())
                 .putLong(sequence);
-        payload.copyTo(bytes, HEADER_BYTES);
         Bytes encoded = Bytes.wrap(bytes);
         ByteBuffer.wrap(bytes).putInt(CRC_AT, encoded.crc32c(8, length - 8));
         return new LogRecord(encoded, kind, writer.value(), sequence, (int) (sequence - lowWater));
