@@ -1,6 +1,7 @@
 package io.quorate.paxos.storage;
 
 import io.quorate.paxos.core.AcceptorState;
+import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.storage.StoredRecord.GroupState;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
@@ -89,14 +90,16 @@ public final class AcceptorLog implements Closeable {
     /**
      * Opens a group, and blocks until the log {@linkplain #holds holds} it durably. A deleted group begins with its tombstone.
      *
-     * @param first the state with which a group begins that this log has never held
+     * @param first the state with which a group begins that has never promised anything here
      * @throws IllegalStateException if the group is open
      */
     public synchronized GroupLog open(UUID group, AcceptorState first, GroupLog.Listener listener)
             throws AcceptorLogException {
         Optional<GroupState> stored = settle(group);
         if (!holds(group)) {
-            write(new GroupState(group, stored.map(GroupState::state).orElse(first), false));
+            Optional<AcceptorState> tombstone = stored.map(GroupState::state)
+                    .filter(state -> state.promised().isAbove(Ballot.ZERO));
+            write(new GroupState(group, tombstone.orElse(first), false));
         }
         GroupLog log = new GroupLog(group, files, writer, listener, closed -> open.remove(group, closed));
         open.put(group, log);

@@ -34,7 +34,7 @@ final class SlotIndex {
     }
 
     Optional<Place> get(long slot) {
-        int[] page = pages.get(slot / PAGE_SLOTS);
+        int[] page = pages.get(Math.floorDiv(slot, PAGE_SLOTS));
         return page == null ? Optional.empty() : get(page, (int) (slot % PAGE_SLOTS));
     }
 

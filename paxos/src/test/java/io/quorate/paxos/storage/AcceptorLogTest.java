@@ -29,15 +29,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log with its writer thread, on real files. */
+/** The log with its writer thread. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class AcceptorLogTest {
     private static final int QUEUE_BYTES = 1 << 20;
 
-    @TempDir
-    Path path;
-
-    private FaultyDirectory disk;
+    private final MemoryDisk disk = new MemoryDisk();
     private AcceptorLog log;
 
     private static final class Outcomes implements GroupLog.Listener {
@@ -57,7 +54,6 @@ class AcceptorLogTest {
 
     @BeforeEach
     void openLog() throws IOException {
-        disk = new FaultyDirectory(path);
         log = open(1 << 20, Duration.ofSeconds(30));
     }
 
@@ -81,7 +77,7 @@ class AcceptorLogTest {
     }
 
     @Test
-    void aRestartFindsTheNewestStateAndTheNewestVotesAfterTheCommittedSlot() throws IOException {
+    void aRestartFindsTheNewestStateAndTheNewestVotesAfterTheCommittedSlot(@TempDir Path path) throws IOException {
         Path directory = path.resolve("not/there/yet");
         try (AcceptorLog first = AcceptorLog.open(directory, CLUSTER, SELF)) {
             GroupLog a = first.open(A, FIRST, new Outcomes());
@@ -164,24 +160,32 @@ class AcceptorLogTest {
     }
 
     @Test
+    void aGroupThatWasDeletedBeforeItPromisedAnythingCanBeCreatedAgain() throws IOException {
+        group(A).close();
+        log.delete(A);
+
+        assertThat(group(A).recover(-1).state()).isEqualTo(FIRST);
+    }
+
+    @Test
     void aFullDiskFailsOnlyTheGroupsThatWriteAndTheyReopenWhenThereIsRoom() throws IOException {
         Outcomes ofA = new Outcomes();
         GroupLog a = log.open(A, FIRST, ofA);
         GroupLog b = group(B);
         a.append(1, vote(0, 1, 10));
         a.flush();
-        disk.full = true;
-        a.append(2, vote(1, 1, 10));
+        disk.room = 0;
+        a.append(2, vote(1, 1, 300_000));
 
         assertThat(ofA.failure.join().reason()).isEqualTo(Reason.DISK_FULL);
         assertThat(ofA.failure.join())
-                .hasMessageContaining(path + " is full")
+                .hasMessageContaining("disk is full")
                 .hasRootCauseMessage("No space left on device");
         assertThat(log.problem()).isPresent();
         assertThat(a.read(0, 9, 999)).containsExactly(vote(0, 1, 10));
         assertThatThrownBy(() -> group(new UUID(7, 7))).hasMessageContaining("is full");
 
-        disk.full = false;
+        disk.room = Integer.MAX_VALUE;
         a.append(3, vote(2, 1, 10));
         b.append(1, vote(0, 3, 10));
         b.flush();
