@@ -26,6 +26,10 @@ public final class Liveness {
         boolean watched;
         boolean heard;
         boolean reachable;
+
+        /** True if this node has sent a ping of its own accord since the peer's last one. */
+        boolean pinged;
+
         OptionalLong start = OptionalLong.empty();
         long heardAt;
         long wantedUntil;
@@ -89,7 +93,11 @@ public final class Liveness {
         setReachable(from, link, ping.hearsYou());
         if (news && (link.watched || ping.watching())) {
             ping(from, link);
+        } else if (ping.watching() && !link.pinged) {
+            // The peer pings more often, so its timeout is shorter. The answer asks for none in return.
+            output.ping(from, new Ping(start, true, false));
         }
+        link.pinged &= news || !ping.watching();
     }
 
     /** Reports that the stream to a peer broke. The peer is unreachable until its next ping. */
@@ -130,6 +138,7 @@ public final class Liveness {
     }
 
     private void ping(PeerId peer, Link link) {
+        link.pinged = true;
         output.ping(peer, new Ping(start, link.heard, link.watched));
     }
 

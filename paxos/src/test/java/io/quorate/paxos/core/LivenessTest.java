@@ -73,6 +73,19 @@ class LivenessTest {
     }
 
     @Test
+    void aPeerWithAShorterTimeoutGetsAnswersThatAskForNoAnswer() {
+        liveness.watch(PEER);
+        liveness.receive(0, PEER, MUTUAL);
+        liveness.receive(2, PEER, MUTUAL);
+        pings.clear();
+        liveness.receive(4, PEER, MUTUAL);
+        liveness.receive(6, PEER, MUTUAL);
+        liveness.receive(8, PEER, new Ping(5, true, false));
+
+        assertThat(pings).containsExactly(new Ping(1, true, false), new Ping(1, true, false));
+    }
+
+    @Test
     void closingAGroupChangesTheStartNumber() {
         liveness.watch(PEER);
         liveness.groupClosed();
