@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
@@ -16,10 +17,12 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.MembershipException.Fate;
 import io.quorate.wal.log.WriteConcern;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -191,9 +194,12 @@ class StagingTest {
 
     /** In place of a minute, which is no setting; for shards that it comes to lead from now on. */
     private static void giveNewcomersUpAtOnce(RatisShardHost host) throws ReflectiveOperationException {
-        Method server = RatisShardHost.class.getDeclaredMethod("server");
+        Field port = ShardHost.class.getDeclaredField("port");
+        port.setAccessible(true);
+        Object raft = ((Optional<?>) port.get(host.shards())).orElseThrow();
+        Method server = raft.getClass().getDeclaredMethod("server");
         server.setAccessible(true);
-        ((RaftServer) server.invoke(host)).getProperties().set("raft.server.staging.timeout", "1ms");
+        ((RaftServer) server.invoke(raft)).getProperties().set("raft.server.staging.timeout", "1ms");
     }
 
     @Test

@@ -180,7 +180,7 @@ class DamagedDirectoryTest {
         Path shard = victim().resolve("shards").resolve(Orders.SHARD + ".shard");
         byte[] known = Files.readAllBytes(shard);
         Files.writeString(
-                shard, new String(known, StandardCharsets.UTF_8).replaceFirst("QUORATE-SHARD 1 ", "QUORATE-SHARD 2 "));
+                shard, new String(known, StandardCharsets.UTF_8).replaceFirst("QUORATE-SHARD 1 ", "QUORATE-SHARD 3 "));
         assertRefusedAsNewer(shard);
         Files.write(shard, known);
 
