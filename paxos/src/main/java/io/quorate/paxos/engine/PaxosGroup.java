@@ -11,7 +11,7 @@ import io.quorate.paxos.core.View;
 import io.quorate.paxos.core.Vote;
 import io.quorate.paxos.engine.CheckpointSender.Described;
 import io.quorate.paxos.storage.AcceptorLogException;
-import io.quorate.paxos.storage.GroupLog;
+import io.quorate.paxos.storage.GroupRecords;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
@@ -48,7 +48,7 @@ final class PaxosGroup implements ConsensusGroup {
 
     private volatile GroupListener listener;
     private volatile ReplicaRunner runner;
-    private volatile GroupLog disk;
+    private volatile GroupRecords disk;
     /** Empty before the replica has started, and from the beginning of its close. */
     private volatile Optional<ReplicaRunner> running = Optional.empty();
 
@@ -97,7 +97,7 @@ final class PaxosGroup implements ConsensusGroup {
     }
 
     private Recovered recover(AcceptorState first) throws IOException {
-        disk = engine.log().open(id, first, new GroupLog.Listener() {
+        disk = engine.log().open(id, first, new GroupRecords.Listener() {
             @Override
             public void durable(long sequence) {
                 runner.run((replica, now) -> replica.durable(now, sequence));

@@ -8,7 +8,7 @@ import io.quorate.paxos.core.Progress;
 import io.quorate.paxos.core.Recovered;
 import io.quorate.paxos.core.View;
 import io.quorate.paxos.core.Vote;
-import io.quorate.paxos.storage.GroupLog;
+import io.quorate.paxos.storage.GroupRecords;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.GroupListener;
@@ -58,7 +58,7 @@ final class ReplicaRunner {
     /** Null until {@link #start}. Only the loop uses this field and the next three. */
     private PaxosReplica replica;
 
-    private GroupLog disk;
+    private GroupRecords disk;
     private PeerNetwork.Subscription peers;
     private boolean ticking;
 
@@ -99,7 +99,7 @@ final class ReplicaRunner {
      *
      * @throws IllegalArgumentException if the checkpoint does not fit the log
      */
-    void start(GroupLog opened, Recovered recovered) {
+    void start(GroupRecords opened, Recovered recovered) {
         PaxosReplica created = new PaxosReplica(
                 engine.threads().now(), engine.self(), settings, recovered, new SplittableRandom(), actions::add);
         view = created.view();
@@ -255,7 +255,7 @@ final class ReplicaRunner {
         }
     }
 
-    private void load(Action.Load load, GroupLog from) {
+    private void load(Action.Load load, GroupRecords from) {
         engine.threads().workers().execute(() -> {
             try {
                 List<Vote> votes = from.read(load.from(), load.to(), load.maxBytes());

@@ -24,7 +24,7 @@ public final class AcceptorLog implements Closeable {
 
     private final AcceptorFiles files;
     private final BatchWriter writer;
-    private final Map<UUID, GroupLog> open = new ConcurrentHashMap<>();
+    private final Map<UUID, GroupRecords> open = new ConcurrentHashMap<>();
 
     /**
      * The sizes and the timeout of a log. They may differ from one start to the next.
@@ -93,7 +93,7 @@ public final class AcceptorLog implements Closeable {
      * @param first the state with which a group begins that has never promised anything here
      * @throws IllegalStateException if the group is open
      */
-    public synchronized GroupLog open(UUID group, AcceptorState first, GroupLog.Listener listener)
+    public synchronized GroupRecords open(UUID group, AcceptorState first, GroupRecords.Listener listener)
             throws AcceptorLogException {
         Optional<GroupState> stored = settle(group);
         if (!holds(group)) {
@@ -101,7 +101,7 @@ public final class AcceptorLog implements Closeable {
                     .filter(state -> state.promised().isAbove(Ballot.ZERO));
             write(new GroupState(group, tombstone.orElse(first), false));
         }
-        GroupLog log = new GroupLog(group, files, writer, listener, closed -> open.remove(group, closed));
+        GroupRecords log = new GroupRecords(group, files, writer, listener, closed -> open.remove(group, closed));
         open.put(group, log);
         return log;
     }

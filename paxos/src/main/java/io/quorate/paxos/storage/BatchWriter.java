@@ -49,11 +49,11 @@ final class BatchWriter {
 
     /** An ordered series of requests. Once one has failed, no later one is written, so the log keeps a prefix of them. */
     static final class Sender {
-        private final GroupLog.Listener listener;
+        private final GroupRecords.Listener listener;
         private final AtomicReference<AcceptorLogException> failure = new AtomicReference<>();
         private volatile boolean muted;
 
-        Sender(GroupLog.Listener listener) {
+        Sender(GroupRecords.Listener listener) {
             this.listener = listener;
         }
 
@@ -131,7 +131,7 @@ final class BatchWriter {
     /** Blocks until the record and all that was queued before it has been written or has failed. */
     void await(Optional<Encoded> record) throws AcceptorLogException {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        GroupLog.Listener listener = new GroupLog.Listener() {
+        GroupRecords.Listener listener = new GroupRecords.Listener() {
             @Override
             public void durable(long sequence) {
                 done.complete(null);

@@ -30,7 +30,7 @@ final class VoteReader implements Closeable {
         this.index = index;
     }
 
-    /** See {@link GroupLog#read}. */
+    /** See {@link GroupRecords#read}. */
     List<Vote> read(UUID group, long from, long to, long maxBytes) {
         List<Vote> votes = new ArrayList<>();
         long weight = 0;

@@ -37,7 +37,7 @@ class AcceptorLogTest {
     private final MemoryDisk disk = new MemoryDisk();
     private AcceptorLog log;
 
-    private static final class Outcomes implements GroupLog.Listener {
+    private static final class Outcomes implements GroupRecords.Listener {
         final List<Long> durable = new CopyOnWriteArrayList<>();
         final CompletableFuture<AcceptorLogException> failure = new CompletableFuture<>();
 
@@ -72,7 +72,7 @@ class AcceptorLogTest {
         log = open(SEGMENT_BYTES, Duration.ofSeconds(30));
     }
 
-    private GroupLog group(UUID id) throws IOException {
+    private GroupRecords group(UUID id) throws IOException {
         return log.open(id, FIRST, new Outcomes());
     }
 
@@ -80,7 +80,7 @@ class AcceptorLogTest {
     void aRestartFindsTheNewestStateAndTheNewestVotesAfterTheCommittedSlot(@TempDir Path path) throws IOException {
         Path directory = path.resolve("not/there/yet");
         try (AcceptorLog first = AcceptorLog.open(directory, CLUSTER, SELF)) {
-            GroupLog a = first.open(A, FIRST, new Outcomes());
+            GroupRecords a = first.open(A, FIRST, new Outcomes());
             a.append(1, vote(0, 1, 10));
             a.append(2, vote(1, 1, 10));
             a.append(3, vote(2, 1, 300_000));
@@ -98,15 +98,15 @@ class AcceptorLogTest {
     @Test
     void recordsThatArriveDuringAnFsyncShareTheNextOneAndAreNotReportedOrReadBeforeIt() throws IOException {
         List<Outcomes> outcomes = new ArrayList<>();
-        List<GroupLog> groups = new ArrayList<>();
+        List<GroupRecords> groups = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             outcomes.add(new Outcomes());
             groups.add(log.open(new UUID(1, i), FIRST, outcomes.get(i)));
         }
-        GroupLog a = group(A);
+        GroupRecords a = group(A);
         disk.hangAfter(() -> a.append(1, vote(0, 1, 10)));
         int syncs = disk.syncs.get();
-        for (GroupLog group : groups) {
+        for (GroupRecords group : groups) {
             group.append(1, state(1, -1, -1));
             group.append(2, vote(0, 1, 10));
         }
@@ -123,7 +123,7 @@ class AcceptorLogTest {
 
     @Test
     void aReadStopsAtItsWeightAndFindsNothingOutsideOfTheLog() throws IOException {
-        GroupLog a = group(A);
+        GroupRecords a = group(A);
         for (int slot = 0; slot < 5; slot++) {
             a.append(slot + 1, vote(slot, 1, 100));
         }
@@ -141,7 +141,7 @@ class AcceptorLogTest {
 
     @Test
     void aDeletedGroupLosesItsVotesAndKeepsItsPromise() throws IOException {
-        GroupLog a = group(A);
+        GroupRecords a = group(A);
         a.append(1, state(5, -1, -1));
         a.append(2, vote(0, 5, 10));
         assertThatThrownBy(() -> log.delete(A)).isInstanceOf(IllegalStateException.class);
@@ -170,8 +170,8 @@ class AcceptorLogTest {
     @Test
     void aFullDiskFailsOnlyTheGroupsThatWriteAndTheyReopenWhenThereIsRoom() throws IOException {
         Outcomes ofA = new Outcomes();
-        GroupLog a = log.open(A, FIRST, ofA);
-        GroupLog b = group(B);
+        GroupRecords a = log.open(A, FIRST, ofA);
+        GroupRecords b = group(B);
         a.append(1, vote(0, 1, 10));
         a.flush();
         disk.room = 0;
@@ -201,7 +201,7 @@ class AcceptorLogTest {
     void aFailedFsyncStopsAllGroupsAndIsNotRepeatedEvenIfTheCauseWasAFullDisk() throws IOException {
         Outcomes ofA = new Outcomes();
         Outcomes ofIdle = new Outcomes();
-        GroupLog a = log.open(A, FIRST, ofA);
+        GroupRecords a = log.open(A, FIRST, ofA);
         log.open(B, FIRST, ofIdle);
         int syncs = disk.syncs.get();
         disk.failsNextSync = true;
@@ -219,7 +219,7 @@ class AcceptorLogTest {
     @Test
     void aHangingDiskCongestsTheLogAndThenFailsTheGroupThatOverfillsIt() throws IOException {
         Outcomes ofA = new Outcomes();
-        GroupLog a = log.open(A, FIRST, ofA);
+        GroupRecords a = log.open(A, FIRST, ofA);
         disk.hangAfter(() -> a.append(1, vote(0, 1, 10)));
         assertThat(log.isCongested()).isFalse();
         a.append(2, vote(1, 1, QUEUE_BYTES / 2));
@@ -255,7 +255,7 @@ class AcceptorLogTest {
     @Test
     void anAppendAfterTheLogIsClosedFails() throws IOException {
         Outcomes ofA = new Outcomes();
-        GroupLog a = log.open(A, FIRST, ofA);
+        GroupRecords a = log.open(A, FIRST, ofA);
         log.close();
         a.append(1, vote(0, 1, 10));
 
@@ -265,12 +265,12 @@ class AcceptorLogTest {
     @Test
     void anIdleGroupPinsNoSegmentAndCanBeReadWhileItsRecordsMove() throws IOException {
         restart();
-        GroupLog idle = group(B);
+        GroupRecords idle = group(B);
         List<Vote> kept = List.of(vote(0, 1, 50), vote(1, 1, 50));
         idle.append(1, kept.get(0));
         idle.append(2, kept.get(1));
         idle.flush();
-        GroupLog busy = group(A);
+        GroupRecords busy = group(A);
         for (int slot = 0; slot < 300; slot++) {
             busy.append(2L * slot + 1, vote(slot, 1, 1500));
             busy.append(2L * slot + 2, state(1, slot, slot));

@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /** One open group's part of the {@link AcceptorLog}. One thread at a time appends; any thread may call the other methods. */
-public final class GroupLog implements Closeable {
+public final class GroupRecords implements Closeable {
     /** Hears the outcome of appends, usually on the writer's thread. It must not block. */
     public interface Listener {
         /** The records up to this sequence number are on disk and can be read. */
@@ -25,10 +25,11 @@ public final class GroupLog implements Closeable {
     private final AcceptorFiles files;
     private final BatchWriter writer;
     private final BatchWriter.Sender sender;
-    private final Consumer<GroupLog> onClose;
+    private final Consumer<GroupRecords> onClose;
     private volatile boolean closed;
 
-    GroupLog(UUID group, AcceptorFiles files, BatchWriter writer, Listener listener, Consumer<GroupLog> onClose) {
+    GroupRecords(
+            UUID group, AcceptorFiles files, BatchWriter writer, Listener listener, Consumer<GroupRecords> onClose) {
         this.group = group;
         this.files = files;
         this.writer = writer;
