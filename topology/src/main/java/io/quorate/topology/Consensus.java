@@ -14,6 +14,9 @@ public record Consensus(String engine, Map<String, String> options) {
     /** The default, and the engine of every shard that does not name one. */
     public static final Consensus RAFT = of("raft");
 
+    /** The option that gives the number of data shares into which an engine with erasure coding splits an entry. */
+    public static final String CODING = "coding";
+
     /** @throws IllegalArgumentException if the name of the engine or of an option is not valid */
     public Consensus {
         Names.check("consensus engine", engine);
@@ -31,6 +34,20 @@ public record Consensus(String engine, Map<String, String> options) {
         Map<String, String> all = new TreeMap<>(options);
         all.put(option, value);
         return new Consensus(engine, all);
+    }
+
+    /**
+     * Checks what can be checked without the engine.
+     *
+     * @return this instance
+     * @throws IllegalArgumentException if this is Raft with options, of which it has none
+     */
+    public Consensus checked() {
+        if (engine.equals(RAFT.engine) && !options.isEmpty()) {
+            throw new IllegalArgumentException("consensus engine 'raft' takes no options, but got " + options.keySet()
+                    + "; choose an engine that has them");
+        }
+        return this;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorate.cli.setting.NumberText;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.cli.yaml.YamlFile;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -37,6 +38,8 @@ import java.util.function.Function;
  * shards:
  *   orders:
  *     application: kv              # what a new shard has if nothing is said
+ *     consensus: paxos             # the engine; a new shard has raft if nothing is said
+ *     coding: 2                    # an option of that engine
  *     voters: [n1, n2, n3]         # or how many, wherever there is room
  *     observers: [n4]
  *     standby: true                # created as one
@@ -117,6 +120,7 @@ public record TopologyFile(Optional<Long> version, Topology topology) {
         boolean standby = section.flag("standby", false);
         Optional<Redundancy> redundancy =
                 section.optional("redundancy", text -> Redundancy.parse(Keywords.normalize(text)));
+        Optional<Consensus> consensus = consensus(section);
         section.refuseTheRest();
         if (anywhere.isPresent() && !members.isEmpty()) {
             section.problem(section.lineOf("voters"), "where observers or witnesses are named, name the voters, too");
@@ -129,7 +133,20 @@ public record TopologyFile(Optional<Long> version, Topology topology) {
             section.problem(line, "a shard needs 'voters': their names, or how many");
             return Optional.empty();
         }
-        return section.checked("voters", line, () -> new Shard(application, standby, voters, members, redundancy));
+        return section.checked(
+                "voters", line, () -> new Shard(application, standby, voters, members, redundancy, consensus));
+    }
+
+    private static Optional<Consensus> consensus(ConfigSection section) {
+        Optional<Consensus> engine = section.optional("consensus", text -> Consensus.of(text.toLowerCase(Locale.ROOT)));
+        Optional<Long> coding = section.optional(Consensus.CODING, text -> NumberText.within(text, 1, 999)
+                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not a number from 1 to 999")));
+        if (coding.isEmpty() || engine.isEmpty() && section.isValue("consensus")) {
+            return engine;
+        }
+        Consensus coded = engine.orElse(Consensus.RAFT)
+                .with(Consensus.CODING, coding.get().toString());
+        return section.checked(Consensus.CODING, section.lineOf(Consensus.CODING), coded::checked);
     }
 
     private static void members(ConfigSection section, String key, Role role, Map<NodeId, Role> members) {

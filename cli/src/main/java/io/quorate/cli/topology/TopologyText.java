@@ -1,5 +1,6 @@
 package io.quorate.cli.topology;
 
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.plan.Topology;
@@ -55,6 +56,15 @@ public final class TopologyText {
         form.application()
                 .ifPresent(name ->
                         text.append("    application: ").append(word(name)).append('\n'));
+        form.consensus().ifPresent(consensus -> {
+            text.append("    consensus: ").append(word(consensus.engine())).append('\n');
+            // A file has a key for one option only, so any other is a comment.
+            consensus.options().forEach((name, value) -> text.append(
+                            name.equals(Consensus.CODING)
+                                    ? "    coding: " + value
+                                    : "    # " + name + ": " + quoted(value))
+                    .append('\n'));
+        });
         for (Role role : Role.values()) {
             List<NodeId> members = form.members().entrySet().stream()
                     .filter(member -> member.getValue() == role)

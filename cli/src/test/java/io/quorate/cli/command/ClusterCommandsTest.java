@@ -83,6 +83,30 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void theEngineIsShownAndOneThatCannotBeHadIsRefused() throws IOException {
+        assertFails(ExitCode.REFUSED, "consensus engine 'zab'", "shards", "create", "odd", "--consensus", "zab");
+        assertFails(ExitCode.REFUSED, "consensus engine 'zab'", "standby", "create", "odd", "--consensus", "zab");
+        assertFails(ExitCode.USAGE, "'raft' takes no options", "shards", "create", "odd", "--coding", "2");
+        assertFails(ExitCode.USAGE, "consensus engine 'a/b'", "shards", "create", "odd", "--consensus", "a/b");
+        assertFails(
+                ExitCode.REFUSED,
+                "exists with consensus engine raft",
+                "shards",
+                "create",
+                "orders",
+                "--consensus",
+                "zab");
+        assertThat(run("shards", "list").out())
+                .containsPattern("orders .* raft +on ")
+                .doesNotContain("odd");
+        assertThat(json(ExitCode.OK, "shards", "list").at("/shards/0/consensus").asText())
+                .isEqualTo("raft");
+        assertThat(run("status").out()).containsPattern("orders .* raft");
+        assertThat(json(ExitCode.OK, "status").at("/nodes/0/shards/0/consensus").asText())
+                .isEqualTo("raft");
+    }
+
+    @Test
     void versionsAreShownAndRaisedOnlyToWhatAllMembersHave() throws IOException {
         for (JsonNode shard : json(ExitCode.OK, "shards", "list").path("shards")) {
             assertThat(shard.path("versions").path("applyVersion").asInt()).isEqualTo(1);

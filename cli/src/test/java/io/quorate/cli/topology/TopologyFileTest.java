@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.yaml.ConfigException;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -64,6 +65,15 @@ class TopologyFileTest {
     }
 
     @Test
+    void anEngineAndItsCodingAreReadAndShown() {
+        Topology topology = parse("shards: {a: {voters: [n1], consensus: paxos, coding: 2}}")
+                .topology();
+        assertThat(topology.shards().get(A).consensus())
+                .contains(Consensus.of("paxos").with(Consensus.CODING, "2"));
+        assertThat(parse(TopologyText.write(1, topology)).topology()).isEqualTo(topology);
+    }
+
+    @Test
     void jsonIsTakenToo() {
         TopologyFile file = parse("{\"shards\": {\"a\": {\"voters\": 3}}, \"routes\": {\"r\": {\"hash\": [\"a\"]}}}");
         assertThat(file.topology().shards().get(A))
@@ -89,6 +99,9 @@ class TopologyFileTest {
                 "shards: {a: {voters: [n1], witnesses: [n2, n3]}} | one witness at most",
                 "shards: {a: {voters: 3, redundancy: raid7}} | 'shards.a.redundancy'",
                 "shards: {a: {voters: 3, votes: 3}} | unknown key 'shards.a.votes'; did you mean 'shards.a.voters'?",
+                "shards: {a: {voters: 3, coding: 2}} | 'shards.a.coding': consensus engine 'raft' takes no options",
+                "shards: {a: {voters: 3, consensus: paxos, coding: 0}} | '0' is not a number from 1",
+                "shards: {a: {voters: 3, consensus: a/b}} | consensus engine 'a/b' must be",
                 "routes: {r: a} | 'routes.r': a route has 'hash' or 'ranges' below it",
                 "routes: {r: {}} | route 'r' needs either 'hash' or 'ranges'",
                 "routes: {r: {hash: a}} | 'routes.r.hash' is a list",

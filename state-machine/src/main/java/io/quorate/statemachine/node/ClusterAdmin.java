@@ -22,6 +22,7 @@ import io.quorate.statemachine.node.ops.TailOperations;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -106,7 +107,8 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /**
-     * Makes one cluster of all the nodes at the seed addresses and founds the metadata shard on the first {@code voters}.
+     * Makes one cluster of all the nodes at the seed addresses and founds the metadata shard on the first {@code voters}. A new cluster
+     * starts at the newest feature level that all these nodes have.
      *
      * @throws AdminException {@code FOUNDED} if one of them is part of a cluster that others have founded
      */
@@ -216,16 +218,34 @@ public final class ClusterAdmin implements AutoCloseable {
      * @return the shard's record; its {@code state} is {@code ACTIVE} if it existed before, and then nothing was changed
      */
     public JsonNode createShard(ShardId shard, String application, List<NodeId> nodes, int replicas) {
-        return createShard(shard, application, false, nodes, replicas);
+        return createShard(shard, application, nodes, replicas, Consensus.RAFT);
+    }
+
+    /**
+     * The same with a choice of the consensus engine. For another engine than Raft, every member must answer.
+     *
+     * @throws AdminException before anything is created: {@code REFUSED} if a member lacks the engine, or the engine refuses the members
+     *     or options; {@code INVALID} for Raft with options; {@code FEATURE_LEVEL} if the cluster has not been {@linkplain #upgradeShard
+     *     upgraded}; {@code EXISTS} if the shard exists with another engine or other options
+     */
+    public JsonNode createShard(
+            ShardId shard, String application, List<NodeId> nodes, int replicas, Consensus consensus) {
+        return create(shard, ShardCreation.arguments(shard, application, false, nodes, replicas), consensus);
     }
 
     /** The same for one that begins as a standby: it takes nothing but what its primary sends. */
     public JsonNode createStandby(ShardId shard, String application, List<NodeId> nodes, int replicas) {
-        return createShard(shard, application, true, nodes, replicas);
+        return createStandby(shard, application, nodes, replicas, Consensus.RAFT);
     }
 
-    private JsonNode createShard(ShardId shard, String application, boolean standby, List<NodeId> nodes, int replicas) {
-        return new ShardCreation(calls, progress).create(shard, application, standby, nodes, replicas);
+    /** The same with a choice of the consensus engine, which need not be that of the primary. */
+    public JsonNode createStandby(
+            ShardId shard, String application, List<NodeId> nodes, int replicas, Consensus consensus) {
+        return create(shard, ShardCreation.arguments(shard, application, true, nodes, replicas), consensus);
+    }
+
+    private JsonNode create(ShardId shard, ObjectNode arguments, Consensus consensus) {
+        return new ShardCreation(calls, progress).create(shard, DescriptorJson.putConsensus(arguments, consensus));
     }
 
     /** What the members of a shard can apply, what its log is at and the newest that all of them have; asked by its leader. */
@@ -485,6 +505,10 @@ public final class ClusterAdmin implements AutoCloseable {
 
     ClusterCalls calls() {
         return calls;
+    }
+
+    Consumer<String> progress() {
+        return progress;
     }
 
     Optional<TlsFiles> tls() {

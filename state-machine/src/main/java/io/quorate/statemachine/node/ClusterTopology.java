@@ -2,12 +2,15 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.admin.EngineChecks;
+import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.route.RouteJson;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -143,7 +146,8 @@ public final class ClusterTopology {
                 leader.map(status -> status.path("standby").asBoolean()).orElse(shard.standby()),
                 (int) members.values().stream().filter(Role::votes).count(),
                 members,
-                leader.map(status -> status.path("stripes").textValue()).map(Redundancy::parse));
+                leader.map(status -> status.path("stripes").textValue()).map(Redundancy::parse),
+                Optional.of(shard.consensus()).filter(engine -> !engine.equals(Consensus.RAFT)));
     }
 
     /**
@@ -174,6 +178,11 @@ public final class ClusterTopology {
                 .map(Step.Send.class::cast)
                 .toList();
         for (Step step : steps) {
+            if (step instanceof Step.Create create) {
+                checkEngine(create);
+            }
+        }
+        for (Step step : steps) {
             begins.accept(step);
             if (sends.indexOf(step) == 0) {
                 sends.forEach(send -> send(send, sends, false));
@@ -189,7 +198,7 @@ public final class ClusterTopology {
             create(create);
             members.created(create.shard(), create.form());
         } else if (step instanceof Step.Add add) {
-            members.add(add.shard(), address(add.node()), add.role());
+            members.add(add.shard(), registered(add.node(), add.role()).address(), add.role());
         } else if (step instanceof Step.Remove remove) {
             members.remove(remove.shard(), remove.node());
         } else if (step instanceof Step.Stripe stripe) {
@@ -202,6 +211,10 @@ public final class ClusterTopology {
     }
 
     private void create(Step.Create create) {
+        new ShardCreation(calls, admin.progress()).create(create.shard(), arguments(create));
+    }
+
+    private static ObjectNode arguments(Step.Create create) {
         Shard form = create.form();
         List<NodeId> voters = new ArrayList<>();
         form.members().forEach((node, role) -> {
@@ -210,17 +223,32 @@ public final class ClusterTopology {
             }
         });
         int replicas = voters.isEmpty() ? form.voters() : voters.size();
-        if (form.standby()) {
-            admin.createStandby(create.shard(), create.application(), voters, replicas);
-        } else {
-            admin.createShard(create.shard(), create.application(), voters, replicas);
-        }
+        return DescriptorJson.putConsensus(
+                ShardCreation.arguments(create.shard(), create.application(), form.standby(), voters, replicas),
+                create.consensus());
     }
 
-    private String address(NodeId node) {
+    /** Checks a new shard's engine with all its members, including those that later steps add. */
+    private void checkEngine(Step.Create create) {
+        long deadline = calls.deadline();
+        new ShardCreation(calls, admin.progress())
+                .plan(arguments(create), deadline)
+                .ifPresent(planned -> {
+                    List<Peer> members = new ArrayList<>(planned.peers());
+                    create.form().members().forEach((node, role) -> {
+                        if (role != Role.VOTER) {
+                            members.add(registered(node, role));
+                        }
+                    });
+                    new EngineChecks(calls).checkMembers(planned.withPeers(members), deadline);
+                });
+    }
+
+    private Peer registered(NodeId node, Role role) {
         for (JsonNode known : admin.nodes().path("nodes")) {
-            if (PeerId.parse(known.path("peer").asText()).node().equals(node)) {
-                return known.path("address").asText();
+            PeerId peer = PeerId.parse(known.path("peer").asText());
+            if (peer.node().equals(node)) {
+                return new Peer(peer, known.path("address").asText(), role);
             }
         }
         throw new AdminException("UNKNOWN_NODE", "the cluster has no node " + node);

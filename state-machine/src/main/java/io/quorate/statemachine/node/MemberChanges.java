@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.LeaderSpread;
 import io.quorate.statemachine.cluster.admin.RemainingVoters;
@@ -160,6 +161,7 @@ final class MemberChanges {
     /** The same under a condition; returns the expected members with this change. */
     ShardMembers add(MemberCondition condition, String address, Role role) {
         long deadline = calls.deadline();
+        new EngineChecks(calls).checkKnowsEngines(descriptorOf(leader(condition.shard())), address);
         Peer peer = introduce(address, deadline).withRole(role);
         admit(condition.shard(), new JoiningPeer(calls, condition, peer.id().node()), peer, address, deadline);
         noteMembers(condition.shard(), calls.deadline());
@@ -176,6 +178,7 @@ final class MemberChanges {
             PeerAdmission.checkTakesWitness(shard, leader);
         }
         ShardDescriptor descriptor = descriptorOf(leader);
+        new EngineChecks(calls).checkJoining(descriptor, ClusterCalls.members(leader), peer, deadline);
         // before it can apply anything; also where it is a member by an earlier call that was broken off
         skips.tell(descriptor, peer, deadline);
         if (vote && present.isPresent() && present.get().role() == Role.VOTER) {
@@ -258,6 +261,12 @@ final class MemberChanges {
                         "node " + node + " is no member of shard " + shard
                                 + "; 'quorate peers add' makes it one, and goes on with a promotion that broke off"));
         PeerAdmission.checkSame(shard, peer, peer.withRole(Role.VOTER));
+        new EngineChecks(calls)
+                .checkJoining(
+                        descriptorOf(leader),
+                        ClusterCalls.members(leader),
+                        peer.withRole(Role.VOTER),
+                        calls.deadline());
         MemberCondition asFound =
                 new MemberCondition(MemberCondition.membersIn(leader), MemberCondition.Scope.GENERATION);
         JoiningPeer joining = new JoiningPeer(calls, asFound, node);

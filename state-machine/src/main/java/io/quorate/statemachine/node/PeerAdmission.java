@@ -146,6 +146,7 @@ final class PeerAdmission {
         skips.tell(descriptor, peer, approach.until())
                 .forEach(lsn -> arguments.withArray("/told").add(lsn.value()));
         arguments.set("peer", DescriptorJson.write(peer));
+        DescriptorJson.putConsensus(arguments, descriptor.consensus());
         arguments.put("timeoutMillis", AdminProtocol.MOST_TIMEOUT.toMillis());
         JsonNode leader = calls.findLeader(shard, List.of());
         requireNoDemotion(leader, shard, peer);

@@ -13,6 +13,7 @@ import io.quorate.statemachine.ship.ArchiveReading.Stage;
 import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.statemachine.ship.ArchiveRestore.Progress;
 import io.quorate.statemachine.ship.ArchiveRestore.Until;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -86,8 +87,14 @@ public final class ShardRestore {
 
     /** Takes the name and chooses the members, as {@link ClusterAdmin#createShard} does; answers with the record for the next steps. */
     public JsonNode reserve(ShardId shard, List<NodeId> nodes, int replicas) {
+        return reserve(shard, nodes, replicas, Consensus.RAFT);
+    }
+
+    /** The same with a choice of the consensus engine. An archive does not depend on the engine of the shard that wrote it. */
+    public JsonNode reserve(ShardId shard, List<NodeId> nodes, int replicas, Consensus consensus) {
         ObjectNode arguments = ShardCreation.arguments(shard, archive.manifest().application(), true, nodes, replicas);
-        return calls.onLeader(MetadataShard.ID, "shards.create", arguments.put("preloaded", true), calls.deadline());
+        DescriptorJson.putConsensus(arguments.put("preloaded", true), consensus);
+        return new ShardCreation(calls, line -> {}).reserve(arguments, calls.deadline());
     }
 
     /**

@@ -14,6 +14,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
 import io.quorate.tests.cluster.VersionedCounter;
 import io.quorate.tests.cluster.VersionedCounter.Build;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -149,6 +150,7 @@ class UpgradeTest {
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(1);
             }
+            int level = VersionSupport.FEATURE_LEVELS.newest();
             ObjectNode stranger = JsonNodeFactory.instance
                     .objectNode()
                     .put("peer", "n9.0000000000000009")
@@ -157,7 +159,8 @@ class UpgradeTest {
             assertThatThrownBy(() -> client.call(address, "nodes.register", stranger, Nodes.PATIENCE))
                     .isInstanceOfSatisfying(AdminException.class, refusal -> {
                         assertThat(refusal.error()).isEqualTo("FEATURE_LEVEL");
-                        assertThat(refusal.getMessage()).contains("n9 has feature levels 2 to 3, the cluster is at 1");
+                        assertThat(refusal.getMessage())
+                                .contains("n9 has feature levels 2 to 3, the cluster is at " + level);
                     });
         }
     }
@@ -172,7 +175,18 @@ class UpgradeTest {
                 AdminClient client = new AdminClient(Optional.empty())) {
             String address = nodes.start("n1");
             try (ClusterAdmin admin = nodes.admin()) {
-                admin.init(1);
+                FirstReleaseInit.run(address);
+                admin.init(1); // a repetition raises nothing
+                assertThatThrownBy(
+                                () -> admin.createShard(new ShardId("odd"), "kv", List.of(), 1, Consensus.of("solo")))
+                        .hasMessageContainingAll("'solo' needs feature level 7", "quorate shards upgrade meta");
+                ObjectNode creation = JsonNodeFactory.instance
+                        .objectNode()
+                        .put("shard", "odd")
+                        .put("application", "kv")
+                        .put("consensus", "solo");
+                assertThatThrownBy(() -> client.call(address, "shards.create", creation, Nodes.PATIENCE))
+                        .hasMessageContaining("'solo' needs feature level 7");
                 ObjectNode registration = JsonNodeFactory.instance
                         .objectNode()
                         .put("peer", "n9.0000000000000009")

@@ -14,6 +14,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +91,7 @@ class WrongIdentityTest {
                 .objectNode()
                 .put("peer", "n9.0000000000000009")
                 .put("address", nodes.address("n2"));
-        stranger.putObject("featureLevels").put("oldest", 1).put("newest", 1);
+        stranger.putObject("featureLevels").put("oldest", 1).put("newest", VersionSupport.FEATURE_LEVELS.newest());
         String metadata = admin.leader(new ShardId("meta")).path("address").asText();
         try (AdminClient raw = new AdminClient(Optional.empty())) {
             assertRefused(

@@ -2,6 +2,7 @@ package io.quorate.topology.plan;
 
 import static java.util.stream.Collectors.partitioningBy;
 
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -155,6 +156,12 @@ public final class Plan {
             throw new IllegalArgumentException("shard " + shard + " has application "
                     + before.application().orElse("") + ", and no other can read what it keeps: name a new shard for "
                     + form.application().get());
+        }
+        Consensus engine = before.consensus().orElse(Consensus.RAFT);
+        if (!form.consensus().orElse(engine).equals(engine)) {
+            throw new IllegalArgumentException("shard " + shard + " has consensus engine " + engine
+                    + ", which cannot be changed: name a new shard for "
+                    + form.consensus().get());
         }
         if (form.members().isEmpty()) {
             if (form.voters() != before.voters()) {

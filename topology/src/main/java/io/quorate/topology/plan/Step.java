@@ -1,5 +1,6 @@
 package io.quorate.topology.plan;
 
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -26,9 +27,16 @@ public sealed interface Step {
             return form.application().orElse(DEFAULT);
         }
 
+        /** Returns the engine of the new shard. */
+        public Consensus consensus() {
+            return form.consensus().orElse(Consensus.RAFT);
+        }
+
         @Override
         public String toString() {
-            return "create shard " + shard + " (" + application() + (form.standby() ? ", a standby" : "")
+            return "create shard " + shard + " (" + application()
+                    + (consensus().equals(Consensus.RAFT) ? "" : ", " + consensus())
+                    + (form.standby() ? ", a standby" : "")
                     + ") with "
                     + (form.members().isEmpty()
                             ? form.voters() + " copies"

@@ -1,5 +1,6 @@
 package io.quorate.topology.plan;
 
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -32,14 +33,17 @@ public record Topology(Map<NodeId, String> zones, Map<ShardId, Shard> shards, Ma
      * @param voters how many members vote, a witness included; from 1
      * @param members by node; none: wherever the cluster places them
      * @param redundancy of its cold log, in stripes; empty: as it is, which is copies for a new one
+     * @param consensus its engine, which never changes; empty: the one that it has, or Raft for a new one
      */
     public record Shard(
             Optional<String> application,
             boolean standby,
             int voters,
             Map<NodeId, Role> members,
-            Optional<Redundancy> redundancy) {
+            Optional<Redundancy> redundancy,
+            Optional<Consensus> consensus) {
         public Shard {
+            consensus.ifPresent(Consensus::checked);
             members = Collections.unmodifiableMap(new TreeMap<>(members));
             long voting = members.values().stream().filter(Role::votes).count();
             if (voters < 1 || !members.isEmpty() && voters != voting) {
@@ -50,6 +54,16 @@ public record Topology(Map<NodeId, String> zones, Map<ShardId, Shard> shards, Ma
                 throw new IllegalArgumentException(
                         "a shard has one witness at most, beside voters with data: " + members);
             }
+        }
+
+        /** A shard that names no engine. */
+        public Shard(
+                Optional<String> application,
+                boolean standby,
+                int voters,
+                Map<NodeId, Role> members,
+                Optional<Redundancy> redundancy) {
+            this(application, standby, voters, members, redundancy, Optional.empty());
         }
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.topology.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -237,5 +238,25 @@ class PlanTest {
                 .containsExactly(
                         "datacentre x must not be lost: 2 of 3 chunks of raid5:2+1 may be in it",
                         "datacentre y must not be lost: 2 of 3 chunks of raid5:2+1 may be in it");
+    }
+
+    @Test
+    void aShardIsCreatedWithItsEngineAndKeepsIt() {
+        Topology raft = with(shard(1, 2, 3));
+        Topology paxos = withEngine(Consensus.of("paxos"));
+        assertThat(plan(new Topology(ZONES, Map.of(), Map.of()), paxos))
+                .containsExactly("create shard orders (kv, paxos) with copies on [n1, n2, n3]");
+        assertThat(plan(paxos, paxos)).isEmpty();
+        assertThat(plan(paxos, raft)).as("a file that names no engine").isEmpty();
+        assertThat(plan(raft, withEngine(Consensus.RAFT))).isEmpty();
+        assertThatThrownBy(() -> plan(raft, paxos)).hasMessageContaining("has consensus engine raft");
+        assertThatThrownBy(() -> plan(paxos, withEngine(Consensus.RAFT)))
+                .hasMessageContaining("has consensus engine paxos");
+        assertThatThrownBy(() -> plan(paxos, withEngine(Consensus.of("paxos").with(Consensus.CODING, "2"))))
+                .hasMessageContaining("name a new shard for paxos {coding=2}");
+    }
+
+    private static Topology withEngine(Consensus engine) {
+        return with(new Shard(KV, false, 3, shard(1, 2, 3).members(), Optional.empty(), Optional.of(engine)));
     }
 }

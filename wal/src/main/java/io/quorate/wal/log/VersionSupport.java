@@ -25,8 +25,14 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** From this feature level on a shard may have a witness, which leaders of earlier builds would take for a voter with data. */
     public static final int WITNESS = 6;
 
+    /**
+     * From this feature level of the metadata shard on, a cluster may have shards with other consensus engines than Raft. Earlier builds
+     * would open such a shard with Raft, or drop the engine from its record. The level adds nothing to other shards.
+     */
+    public static final int ENGINES = 7;
+
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */
-    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, WITNESS);
+    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, ENGINES);
 
     public VersionSupport {
         Objects.requireNonNull(featureLevels, "featureLevels");

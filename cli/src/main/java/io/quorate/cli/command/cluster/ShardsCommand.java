@@ -5,8 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.HashMap;
@@ -56,7 +59,8 @@ public final class ShardsCommand extends CommandGroup {
     /** Lists. */
     @Command(
             name = "list",
-            description = "Lists the shards, their applications and the versions in force, states and members.",
+            description =
+                    "Lists the shards, their applications and the versions in force, states, engines and members.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -74,13 +78,16 @@ public final class ShardsCommand extends CommandGroup {
             StringBuilder text = new StringBuilder();
             for (JsonNode record : shards.path("shards")) {
                 JsonNode descriptor = record.path("descriptor");
+                Consensus consensus = DescriptorJson.readConsensus(descriptor);
+                ((ObjectNode) record).put("consensus", consensus.engine());
                 text.append(String.format(
-                        "%-20s %-8s version %-4s generation %-4d %-9s on%s%n",
+                        "%-20s %-8s version %-4s generation %-4d %-9s %-6s on%s%n",
                         descriptor.path("shard").asText(),
                         descriptor.path("application").asText(),
                         record.path("versions").path("applyVersion").asText("?"),
                         descriptor.path("generation").asLong(),
                         record.path("state").asText(),
+                        consensus,
                         members(record)));
             }
             output.print(shards, text.toString().stripTrailing());
@@ -112,14 +119,15 @@ public final class ShardsCommand extends CommandGroup {
             description = {
                 "Creates a shard and waits until it has a leader.",
                 "",
-                "Goes on where an interrupted creation stopped; a no-op for a shard that exists with the same application."
+                "Goes on where an interrupted creation stopped; a no-op for a shard that exists with the same application and engine."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate shards create orders --application kv",
-                "  quorate shards create audit --application log --nodes n1,n2,n3"
+                "  quorate shards create audit --application log --nodes n1,n2,n3",
+                "  quorate shards create ledger --consensus paxos"
             })
     static final class Create implements Runnable {
         @Mixin
@@ -154,10 +162,14 @@ public final class ShardsCommand extends CommandGroup {
                 description = "How many nodes have a copy, without --nodes. Default: ${DEFAULT-VALUE} nodes")
         private int replicas;
 
+        @Mixin
+        private EngineOptions engine;
+
         @Override
         public void run() {
-            JsonNode created =
-                    cluster.admin(output::progress, admin -> admin.createShard(shard, application, nodes, replicas));
+            Consensus consensus = engine.consensus();
+            JsonNode created = cluster.admin(
+                    output::progress, admin -> admin.createShard(shard, application, nodes, replicas, consensus));
             boolean existed = created.path("state").asText().equals("ACTIVE");
             output.print(
                     created, "shard " + shard + (existed ? " exists already, on" + members(created) : " is ready"));

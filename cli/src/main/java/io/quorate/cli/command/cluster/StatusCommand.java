@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.command.support.ShardCondition;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterLook;
 import io.quorate.topology.ShardId;
@@ -102,13 +103,14 @@ public final class StatusCommand implements Callable<Integer> {
         ClusterSummary.outOfService(node).ifPresent(why -> text.append(String.format("  PROBLEM: %s%n", why)));
         for (JsonNode shard : node.path("shards")) {
             text.append(String.format(
-                    "  %-18s %-9s epoch %-5d lsn %-10d index %d of %d%s%s%n",
+                    "  %-18s %-9s epoch %-5d lsn %-10d index %d of %d  %s%s%s%n",
                     shard.path("shard").asText(),
                     role(shard),
                     shard.path("epoch").asLong(),
                     shard.path("appliedLsn").asLong(),
                     shard.path("appliedIndex").asLong(),
                     shard.path("committedIndex").asLong(),
+                    DescriptorJson.readConsensus(shard.path("descriptor")),
                     standby(shard),
                     ShardCondition.complaint(shard)
                             .map(problem -> "  PROBLEM: " + problem)

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.raid.OnObjects;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ShardRestore;
@@ -94,12 +95,16 @@ public final class RestoreCommand extends OnObjects implements Runnable {
             description = "How many nodes have a copy, without --nodes. Default: ${DEFAULT-VALUE} nodes")
     private int replicas;
 
+    @Mixin
+    private EngineOptions engine;
+
     @Option(names = "--resume", description = "Go on with a shard that an earlier attempt began.")
     private boolean resume;
 
     @Override
     public void run() {
         cluster().tls(); // wrong options are named before anything is read
+        engine.consensus();
         if ((place == null) == (snapshot == null)) {
             throw new CommandFailure(ExitCode.USAGE, "say what to restore: either --archive or --snapshot");
         }
@@ -190,7 +195,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     }
 
     private Restored restore(ShardRestore restore) {
-        JsonNode reserved = restore.reserve(shard(), nodes, replicas);
+        JsonNode reserved = restore.reserve(shard(), nodes, replicas, engine.consensus());
         try {
             restore.load(reserved);
         } catch (IOException e) {

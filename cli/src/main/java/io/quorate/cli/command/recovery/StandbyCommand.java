@@ -8,8 +8,10 @@ import io.quorate.cli.command.support.BatchOptions;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
@@ -92,10 +94,16 @@ public final class StandbyCommand extends CommandGroup {
                 description = "How many nodes have a copy, without --nodes. Default: ${DEFAULT-VALUE} nodes")
         private int replicas;
 
+        @Mixin
+        private EngineOptions engine;
+
         @Override
         public void run() {
+            Consensus consensus = engine.consensus();
             JsonNode created = cluster()
-                    .admin(output()::progress, admin -> admin.createStandby(shard(), application, nodes, replicas));
+                    .admin(
+                            output()::progress,
+                            admin -> admin.createStandby(shard(), application, nodes, replicas, consensus));
             output().print(created, "standby " + shard() + " waits for its primary: attach it there");
         }
     }

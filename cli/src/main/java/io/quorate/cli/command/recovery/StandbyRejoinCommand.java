@@ -10,8 +10,10 @@ import io.quorate.cli.command.support.JsonText;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.command.support.ShardCondition;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.node.ClusterObjects;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.LogEntry;
@@ -102,9 +104,10 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
             }
         }
         String application = leader.path("application").asText();
+        Consensus consensus = DescriptorJson.readConsensus(leader.path("descriptor"));
         cluster().admin(output()::progress, admin -> {
             admin.removeShard(shard());
-            return admin.createStandby(shard(), application, nodes, nodes.size());
+            return admin.createStandby(shard(), application, nodes, nodes.size(), consensus);
         });
         output().print(
                         Map.of(

@@ -1,8 +1,10 @@
 package io.quorate.statemachine.cluster.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -11,8 +13,10 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.VersionSupport;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,7 +43,7 @@ public final class ClusterFounding {
     }
 
     /** The cluster whose metadata shard is founded by these peers, in whatever order. */
-    static ClusterId idOf(List<Peer> founders) {
+    public static ClusterId idOf(List<Peer> founders) {
         String name =
                 founders.stream().map(peer -> peer.id().toString()).sorted().collect(Collectors.joining(" "));
         return new ClusterId(UUID.nameUUIDFromBytes(("quorate " + name).getBytes(StandardCharsets.UTF_8)));
@@ -69,10 +73,36 @@ public final class ClusterFounding {
                 new ShardDescriptor(cluster, MetadataShard.ID, Generation.FIRST, MetadataShard.APPLICATION, founders);
         open(metadata, !isAtWork(nodes, founders), deadline);
         calls.onLeader(MetadataShard.ID, "cluster.seed", DescriptorJson.write(metadata), deadline);
+        raiseIfNew(nodes.values(), deadline);
         for (int i = 0; i < peers.size(); i++) {
             calls.register(peers.get(i), nodes.get(seeds.get(i)), deadline);
         }
         return cluster;
+    }
+
+    /**
+     * Starts a new cluster at the newest feature level that all its nodes have. A cluster with a registered node is not new: its
+     * operator decides when to raise it, because there is no way back.
+     */
+    private void raiseIfNew(Collection<JsonNode> nodes, long deadline) {
+        int level = nodes.stream()
+                .mapToInt(node -> node.path("featureLevels").path("newest").asInt())
+                .min()
+                .orElse(0);
+        if (level < VersionSupport.ENGINES
+                || !calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), deadline)
+                        .path("nodes")
+                        .isEmpty()) {
+            return;
+        }
+        VersionRaise versions = new VersionRaise(calls);
+        Attempts.settled(
+                deadline,
+                "the members of the metadata shard",
+                () -> versions.survey(MetadataShard.ID),
+                survey -> survey.path("silent").isEmpty());
+        ObjectNode raise = ClusterCalls.none().put("shard", MetadataShard.ID.value());
+        calls.onLeader(MetadataShard.ID, "versions.raise", raise.put("featureLevel", level), deadline);
     }
 
     private void open(ShardDescriptor metadata, boolean found, long deadline) {

@@ -1,17 +1,21 @@
 package io.quorate.statemachine.cluster.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
@@ -30,11 +34,15 @@ public final class ShardCreation {
         this.progress = progress;
     }
 
-    /** As {@link io.quorate.statemachine.node.ClusterAdmin#createShard}. */
-    public JsonNode create(ShardId shard, String application, boolean standby, List<NodeId> nodes, int replicas) {
+    /**
+     * As {@link io.quorate.statemachine.node.ClusterAdmin#createShard}.
+     *
+     * @param arguments made by {@link #arguments}
+     */
+    public JsonNode create(ShardId shard, ObjectNode arguments) {
         long deadline = calls.deadline();
-        ObjectNode arguments = arguments(shard, application, standby, nodes, replicas);
-        JsonNode created = calls.onLeader(MetadataShard.ID, "shards.create", arguments, deadline);
+        boolean standby = arguments.path("standby").asBoolean();
+        JsonNode created = reserve(arguments, deadline);
         boolean exists = created.path("state").asText().equals(ShardRecord.State.ACTIVE.name());
         progress.accept("shard " + shard + (exists ? " exists already" : " is being created"));
         ShardDescriptor founded = DescriptorJson.readDescriptor(created.path("descriptor"));
@@ -46,7 +54,46 @@ public final class ShardCreation {
         return created;
     }
 
-    /** Of {@code shards.create}. */
+    /** Writes the shard's record and returns it. With another engine than Raft, all members must have accepted the shard first. */
+    public JsonNode reserve(ObjectNode arguments, long deadline) {
+        ObjectNode request = arguments.deepCopy();
+        plan(arguments, deadline).ifPresent(planned -> {
+            new EngineChecks(calls).checkMembers(planned, deadline);
+            // Placement could choose other nodes the second time.
+            ArrayNode nodes = request.putArray("nodes");
+            planned.peers().forEach(peer -> nodes.add(peer.id().node().value()));
+        });
+        return calls.onLeader(MetadataShard.ID, "shards.create", request, deadline);
+    }
+
+    /** Returns the shard that would be created, if its engine needs a check: empty for Raft, and for a shard that exists. */
+    public Optional<ShardDescriptor> plan(ObjectNode arguments, long deadline) {
+        Consensus consensus = DescriptorJson.readConsensus(arguments);
+        if (consensus.equals(Consensus.RAFT)) {
+            return Optional.empty();
+        }
+        // A leader of an earlier build would ignore both the engine and the dry run. None can lead at the required
+        // level.
+        calls.eventually(deadline, "the cluster's feature level", () -> {
+            JsonNode leader = calls.findLeader(MetadataShard.ID, List.of());
+            String address = leader.path("address").asText();
+            if (leader.path("versions").path("featureLevel").asInt() < VersionSupport.ENGINES) {
+                // After this read, a leader that has just restarted has applied any raise.
+                calls.call(address, "nodes.list", ClusterCalls.none(), ClusterCalls.STEP);
+                leader = calls.findLeader(MetadataShard.ID, List.of());
+            }
+            MetadataShard.checkAllows(
+                    leader.path("versions").path("featureLevel").asInt(), consensus);
+            return leader;
+        });
+        JsonNode record = calls.onLeader(
+                MetadataShard.ID, "shards.create", arguments.deepCopy().put("dryRun", true), deadline);
+        return record.path("planned").asBoolean()
+                ? Optional.of(DescriptorJson.readDescriptor(record.path("descriptor")))
+                : Optional.empty();
+    }
+
+    /** Of {@code shards.create}; {@link DescriptorJson#putConsensus} adds the engine. */
     public static ObjectNode arguments(
             ShardId shard, String application, boolean standby, List<NodeId> nodes, int replicas) {
         ObjectNode arguments = ClusterCalls.none()

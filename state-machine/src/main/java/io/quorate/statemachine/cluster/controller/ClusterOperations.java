@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -58,26 +59,34 @@ public final class ClusterOperations {
         return record.write();
     }
 
-    /** Creates a shard: {@code {shard, application, standby?, preloaded?, nodes?, replicas?}}. Repeating it for one that exists answers with it. */
+    /**
+     * Creates a shard: {@code {shard, application, standby?, preloaded?, nodes?, replicas?, consensus?, consensusOptions?, dryRun?}}.
+     * Repeating it for one that exists answers with it. A dry run answers with the record that would be written, marked {@code planned}.
+     */
     public JsonNode createShard(JsonNode arguments) {
         ShardId shard = DescriptorJson.parse(() -> new ShardId(DescriptorJson.text(arguments, "shard")));
         String application = DescriptorJson.text(arguments, "application");
         boolean standby = arguments.path("standby").asBoolean();
+        Consensus consensus = DescriptorJson.readConsensus(arguments);
+        MetadataShard.checkAllows(metadata.featureLevel(), consensus);
         // the oldest that this node still has: a node that was not restarted yet has it, too
         int applyVersion =
                 DescriptorJson.parse(() -> applications.create(application)).oldestVersion();
         Optional<ObjectNode> before = metadata.get(ShardRecord.key(shard.value()));
         Optional<ShardRecord> known = before.map(ShardRecord::read);
         if (known.isPresent() && known.get().state() != ShardRecord.State.REMOVED) {
-            return repeated(known.get(), application, standby);
+            return repeated(known.get(), application, standby, consensus);
         }
         RouteOperations.checkNameFree(metadata, shard, known);
         Generation generation =
                 known.map(record -> record.descriptor().generation().next()).orElse(Generation.FIRST);
         ShardDescriptor descriptor = DescriptorJson.parse(() -> new ShardDescriptor(
-                cluster, shard, generation, application, applyVersion, standby, members(shard, arguments)));
+                cluster, shard, generation, application, applyVersion, standby, members(shard, arguments), consensus));
         ShardRecord empty = new ShardRecord(descriptor, ShardRecord.State.CREATING, Set.of());
         ShardRecord record = arguments.path("preloaded").asBoolean() ? empty.on(ShardRecord.AWAITED) : empty;
+        if (arguments.path("dryRun").asBoolean()) {
+            return record.write().put("planned", true);
+        }
         changeWith(descriptor.peers(), record.key(), before, record.write());
         return record.write();
     }
@@ -90,7 +99,7 @@ public final class ClusterOperations {
         metadata.replaceAll(changes);
     }
 
-    private static JsonNode repeated(ShardRecord known, String application, boolean standby) {
+    private static JsonNode repeated(ShardRecord known, String application, boolean standby, Consensus consensus) {
         if (known.state() == ShardRecord.State.REMOVING) {
             throw new AdminException(
                     "REMOVING", "shard " + known.descriptor().shard() + " is being removed; wait for it");
@@ -101,6 +110,12 @@ public final class ClusterOperations {
                     "EXISTS",
                     "shard " + descriptor.shard() + " exists, with application " + descriptor.application()
                             + (descriptor.standby() ? ", created as a standby" : ""));
+        }
+        if (!descriptor.consensus().equals(consensus)) {
+            throw new AdminException(
+                    "EXISTS",
+                    "shard " + descriptor.shard() + " exists with consensus engine " + descriptor.consensus()
+                            + ", which cannot be changed to " + consensus);
         }
         return known.write();
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -17,7 +18,9 @@ import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.VersionRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The JSON forms of what operators and nodes say to one another. */
 public final class DescriptorJson {
@@ -37,7 +40,29 @@ public final class DescriptorJson {
         node.put("standby", descriptor.standby());
         node.putArray("peers");
         descriptor.peers().forEach(peer -> node.withArray("/peers").add(write(peer)));
+        return putConsensus(node, descriptor.consensus());
+    }
+
+    /** Adds {@code consensus} and {@code consensusOptions}. Raft adds nothing, so its documents are those of earlier builds. */
+    public static ObjectNode putConsensus(ObjectNode node, Consensus consensus) {
+        if (!consensus.equals(Consensus.RAFT)) {
+            node.put("consensus", consensus.engine());
+        }
+        consensus.options().forEach((name, value) -> node.withObjectProperty("consensusOptions")
+                .put(name, value));
         return node;
+    }
+
+    /** Reads what {@link #putConsensus} added; an absent engine is Raft. */
+    public static Consensus readConsensus(JsonNode node) {
+        String engine = node.has("consensus") ? text(node, "consensus") : Consensus.RAFT.engine();
+        JsonNode given = node.path("consensusOptions");
+        if (!given.isMissingNode() && !given.isObject()) {
+            throw new AdminException("INVALID", "field 'consensusOptions' is not an object: " + given);
+        }
+        Map<String, String> options = new TreeMap<>();
+        given.fieldNames().forEachRemaining(name -> options.put(name, text(given, name)));
+        return parse(() -> new Consensus(engine, options).checked());
     }
 
     /**
@@ -65,7 +90,8 @@ public final class DescriptorJson {
                 text(node, "application"),
                 node.path("applyVersion").asInt(1),
                 node.path("standby").asBoolean(),
-                peers));
+                peers,
+                readConsensus(node)));
     }
 
     public static Peer readPeer(JsonNode node) {
@@ -78,6 +104,7 @@ public final class DescriptorJson {
         node.put("shard", descriptor.shard().value());
         node.put("application", descriptor.application());
         node.put("generation", descriptor.generation().value());
+        node.put("consensus", descriptor.consensus().engine());
         node.set("descriptor", write(descriptor));
         node.put("self", status.self().toString());
         node.put("leader", status.leader().map(PeerId::toString).orElse(null));

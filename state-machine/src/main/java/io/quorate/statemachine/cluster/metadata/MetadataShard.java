@@ -10,6 +10,7 @@ import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -17,6 +18,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
 import java.util.HashSet;
@@ -57,6 +59,17 @@ public final class MetadataShard {
     /** The cluster's feature level: that of this shard's log. */
     public int featureLevel() {
         return shard.status().versions().featureLevel();
+    }
+
+    /** @throws AdminException {@code FEATURE_LEVEL} if a cluster of this feature level cannot have a shard with this engine */
+    public static void checkAllows(int featureLevel, Consensus consensus) {
+        if (!consensus.equals(Consensus.RAFT) && featureLevel < VersionSupport.ENGINES) {
+            throw new AdminException(
+                    "FEATURE_LEVEL",
+                    "consensus engine '" + consensus.engine() + "' needs feature level " + VersionSupport.ENGINES
+                            + ", and the cluster is at " + featureLevel
+                            + "; upgrade all nodes, then run 'quorate shards upgrade " + ID + "'");
+        }
     }
 
     /** Consensus groups of all shards that there are, as of now, this one's among them. */

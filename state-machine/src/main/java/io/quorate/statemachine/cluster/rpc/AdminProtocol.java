@@ -35,5 +35,8 @@ public final class AdminProtocol {
     /** The operation that finds where a former primary's log left that of its successor. */
     public static final String SHARD_FORK = "shard.fork";
 
+    /** The operation that asks a node whether it has the engine of a descriptor, and whether that engine accepts the descriptor. */
+    public static final String ENGINE_CHECK = "engine.check";
+
     private AdminProtocol() {}
 }

@@ -50,6 +50,7 @@ public final class ClusterCalls implements AutoCloseable {
             "log.tail",
             AdminProtocol.LOG_OUTCOMES,
             AdminProtocol.SHARD_FORK,
+            AdminProtocol.ENGINE_CHECK,
             "objects.list",
             "snapshot.begin",
             "snapshot.read",

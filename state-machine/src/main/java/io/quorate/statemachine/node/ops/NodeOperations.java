@@ -30,6 +30,7 @@ import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
@@ -135,6 +136,7 @@ public final class NodeOperations implements AdminHandler {
         changes.put(AdminProtocol.ARCHIVE_CHECK, arguments -> ArchiveChecks.probe(preloads.archives(), arguments));
         reads.put("preload.look", preloads::look);
         changes.put("preload.seal", arguments -> PreloadOperations.seal(shardsOfMeant(arguments), arguments));
+        reads.put(AdminProtocol.ENGINE_CHECK, this::checkEngine);
         changes.put("shard.open", this::openShard);
         changes.put("shard.lead", this::leadShard);
         changes.put("shard.close", this::closeShard);
@@ -329,6 +331,31 @@ public final class NodeOperations implements AdminHandler {
                 .put("answer", Base64.getEncoder().encodeToString(result.value().toArray()));
     }
 
+    /** A descriptor: refused if this node lacks its engine, or that engine refuses its members or options. */
+    private JsonNode checkEngine(JsonNode arguments) {
+        try {
+            shards().checkEngine(DescriptorJson.readDescriptor(arguments));
+        } catch (IllegalArgumentException e) {
+            throw new AdminException("REFUSED", e.getMessage(), e);
+        }
+        return DescriptorJson.object();
+    }
+
+    /**
+     * A command of an earlier build drops the engine from the descriptor, and so opens a Raft replica of a shard that has another
+     * engine. No Raft group of that id exists, so the replica stays empty.
+     */
+    private void removeStrayReplica(ShardDescriptor wanted) throws IOException {
+        Optional<ShardDescriptor> stray = shards().find(wanted.shard())
+                .filter(replica -> replica.status().applied().equals(Lsn.ZERO))
+                .map(HostedShard::descriptor)
+                .filter(found -> found.groupId().equals(wanted.groupId()))
+                .filter(found -> found.consensus().equals(Consensus.RAFT));
+        if (stray.isPresent() && !wanted.consensus().equals(Consensus.RAFT)) {
+            shards().remove(stray.get());
+        }
+    }
+
     /** A descriptor with {@code found} and {@code firstState?}, and with {@code peer?}: whom it is meant for. */
     private JsonNode openShard(JsonNode arguments) {
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
@@ -337,6 +364,7 @@ public final class NodeOperations implements AdminHandler {
             if (arguments.path("found").asBoolean()) {
                 shards().found(descriptor, ShardRecord.firstStateIn(arguments));
             } else {
+                removeStrayReplica(descriptor);
                 shards().join(descriptor, ShardRecord.firstStateIn(arguments));
             }
         } catch (IOException | UncheckedIOException | IllegalArgumentException | StateStoreException | LinkageError e) {
@@ -389,10 +417,17 @@ public final class NodeOperations implements AdminHandler {
         }
     }
 
-    /** {@code {shard, peer, told?, expected?}}, with the LSNs of the skipped entries that the peer was told of. */
+    /** {@code {shard, peer, told?, expected?, consensus?, consensusOptions?}}, with the LSNs of the skipped entries that the peer was told of. */
     private JsonNode putPeer(JsonNode arguments) {
         Peer peer = DescriptorJson.readPeer(arguments.path("peer"));
         HostedShard shard = shard(arguments);
+        if (!DescriptorJson.readConsensus(arguments).equals(shard.descriptor().consensus())) {
+            throw new AdminException(
+                    "REFUSED",
+                    "shard " + shard.descriptor().shard() + " has consensus engine "
+                            + shard.descriptor().consensus()
+                            + ", which the caller did not name; repeat this with a newer 'quorate' command");
+        }
         EntryOperations.checkTold(shards(), shard.descriptor().groupId(), arguments.path("told"));
         Duration timeout = timeout(arguments);
         await(

@@ -25,6 +25,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -88,7 +89,7 @@ class NodeRegistryTest {
     private JsonNode register(PeerId peer, String address) {
         ObjectNode arguments =
                 DescriptorJson.object().put("peer", peer.toString()).put("address", address);
-        arguments.putObject("featureLevels").put("oldest", 1).put("newest", 1);
+        arguments.putObject("featureLevels").put("oldest", 1).put("newest", VersionSupport.FEATURE_LEVELS.newest());
         return registry.register(arguments);
     }
 

@@ -1,0 +1,99 @@
+package io.quorate.statemachine.cluster.admin;
+
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Asks nodes whether they can run a shard's consensus engine, before anything is created on them. Every node has Raft, so no node is
+ * asked about a Raft shard. Blocking.
+ */
+public final class EngineChecks {
+    private static final String UNKNOWN_OPERATION = "UNKNOWN_OPERATION";
+
+    private final ClusterCalls calls;
+
+    public EngineChecks(ClusterCalls calls) {
+        this.calls = calls;
+    }
+
+    /**
+     * Asks every member of a shard that is about to be created.
+     *
+     * @throws AdminException {@code REFUSED} if a member lacks the engine, or the engine refuses the members or options; the error of
+     *     the call if a member does not answer by the deadline
+     */
+    public void checkMembers(ShardDescriptor shard, long deadline) {
+        shard.peers().forEach(member -> ask(member, shard, deadline));
+    }
+
+    /** As {@link #checkMembers}, but asks only a peer that joins these members or takes another role among them. */
+    public void checkJoining(ShardDescriptor shard, List<Peer> members, Peer peer, long deadline) {
+        List<Peer> after = new ArrayList<>(members);
+        after.removeIf(member -> member.id().node().equals(peer.id().node()));
+        after.add(peer);
+        if (!isRaft(shard)) {
+            ask(peer, DescriptorJson.parse(() -> shard.withPeers(after)), deadline);
+        }
+    }
+
+    /**
+     * Refuses a node whose build knows no engines, before it is made part of the cluster. Other nodes can give a full answer only
+     * afterwards, so any other failure is left to the steps that follow.
+     */
+    public void checkKnowsEngines(ShardDescriptor shard, String address) {
+        if (isRaft(shard)) {
+            return;
+        }
+        try {
+            calls.call(address, AdminProtocol.ENGINE_CHECK, DescriptorJson.write(shard), ClusterCalls.STEP);
+        } catch (AdminException e) {
+            if (e.error().equals(UNKNOWN_OPERATION)) {
+                throw tooOld("the node at " + address, shard, e);
+            }
+        }
+    }
+
+    private void ask(Peer member, ShardDescriptor shard, long deadline) {
+        if (isRaft(shard)) {
+            return;
+        }
+        String node = "node " + member.id().node();
+        try {
+            calls.eventually(
+                    deadline,
+                    node,
+                    () -> calls.call(
+                            member.address(),
+                            AdminProtocol.ENGINE_CHECK,
+                            DescriptorJson.write(shard),
+                            ClusterCalls.STEP));
+        } catch (AdminException e) {
+            if (e.error().equals(UNKNOWN_OPERATION)) {
+                throw tooOld(node, shard, e);
+            }
+            String verb = e.error().equals("REFUSED") ? " cannot run" : " did not confirm that it can run";
+            throw new AdminException(e.error(), node + verb + describe(shard) + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static AdminException tooOld(String node, ShardDescriptor shard, AdminException cause) {
+        return new AdminException(
+                "REFUSED", node + " cannot run" + describe(shard) + ": its build has only Raft; upgrade it", cause);
+    }
+
+    private static String describe(ShardDescriptor shard) {
+        return " shard " + shard.shard() + " with consensus engine '"
+                + shard.consensus().engine() + "'";
+    }
+
+    private static boolean isRaft(ShardDescriptor shard) {
+        return shard.consensus().equals(Consensus.RAFT);
+    }
+}
