@@ -15,6 +15,7 @@ import java.util.Optional;
  * One benchmark.
  *
  * @param subject the system that is judged
+ * @param otherEngines the subject with other consensus engines, measured in turn with it under the same load
  * @param workload its load
  * @param baselineWorkload load of bare Ratis in the same run, alternating with the subject; empty for no comparison
  * @param rounds how often each system is measured, from 1
@@ -28,6 +29,7 @@ import java.util.Optional;
  */
 public record BenchOptions(
         SystemUnderTest subject,
+        List<SystemUnderTest> otherEngines,
         Workload workload,
         Optional<Workload> baselineWorkload,
         int rounds,
@@ -54,13 +56,15 @@ public record BenchOptions(
                                 + workload.kind().label());
             }
         });
+        otherEngines = List.copyOf(otherEngines);
         serverJvmArgs = List.copyOf(serverJvmArgs);
     }
 
-    /** What is run in each round: the subject and, for a comparison, bare Ratis with its defaults and tuned. */
+    /** What is run in each round: the subject, its other engines and, for a comparison, bare Ratis with its defaults and tuned. */
     List<Contender> contenders() {
         List<Contender> contenders = new ArrayList<>();
         contenders.add(new Contender(role(subject), subject, workload));
+        otherEngines.forEach(system -> contenders.add(new Contender(Role.ENGINE, system, workload)));
         baselineWorkload.ifPresent(baseline -> {
             for (SystemUnderTest system : List.of(BenchSystems.baseline(), BenchSystems.tuned())) {
                 if (!system.name().equals(subject.name())) {

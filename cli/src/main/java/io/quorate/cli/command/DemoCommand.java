@@ -2,6 +2,7 @@ package io.quorate.cli.command;
 
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.demo.Demo;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "  quorate demo",
             "  quorate demo --input /var/log/syslog --json",
+            "  quorate demo --consensus paxos",
             "  quorate demo --keep --directory /tmp/demo",
             "  quorate demo raid"
         },
@@ -59,6 +61,9 @@ final class DemoCommand implements Callable<Integer> {
     @Mixin
     private DemoPlace place;
 
+    @Mixin
+    private EngineOptions engine;
+
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
@@ -72,7 +77,7 @@ final class DemoCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         try {
             place.check();
-            Demo demo = new Demo(entries(), output::progress);
+            Demo demo = new Demo(entries(), engine.consensus(), output::progress);
             ProcessCluster processes = place.open();
             DemoReport report = demo.run(processes, timeout, place.kept(processes));
             output.print(report, text(report));

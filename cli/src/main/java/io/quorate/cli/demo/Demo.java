@@ -9,6 +9,7 @@ import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -42,6 +43,7 @@ public final class Demo {
     }
 
     private final List<Bytes> entries;
+    private final Consensus consensus;
     private final Consumer<String> progress;
     /** What is being done, for whoever has to say why it was not done in time. */
     private volatile String at = "the beginning";
@@ -49,11 +51,12 @@ public final class Demo {
     private volatile Map<Integer, Lsn> acknowledged = Map.of();
 
     /** @param entries what to feed, at least one */
-    public Demo(List<Bytes> entries, Consumer<String> progress) {
+    public Demo(List<Bytes> entries, Consensus consensus, Consumer<String> progress) {
         if (entries.isEmpty()) {
             throw new IllegalArgumentException("nothing to feed: the input is empty");
         }
         this.entries = List.copyOf(entries);
+        this.consensus = consensus;
         this.progress = progress;
     }
 
@@ -80,7 +83,7 @@ public final class Demo {
             tell("starting three nodes at " + cluster.addresses(3));
             cluster.launchAll(NODES - 1);
             admin.init(3);
-            admin.createShard(SHARD, "log", List.of(), 3);
+            admin.createShard(SHARD, "log", List.of(), 3, consensus);
             cluster.launch(NODES);
             ClientConfig config =
                     ClientConfig.of(cluster.addresses(3).toArray(String[]::new)).withTimeout(patience);

@@ -42,6 +42,7 @@ class BenchmarkTest {
     private BenchOptions options(SystemUnderTest subject, Optional<Workload> baseline, Path json) {
         return new BenchOptions(
                 subject,
+                List.of(),
                 WORKLOAD,
                 baseline,
                 2,

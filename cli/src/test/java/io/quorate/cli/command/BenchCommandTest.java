@@ -25,6 +25,7 @@ class BenchCommandTest {
         "--rounds 1001, rounds not in 1..",
         "--shards 1001, shards not in 1..1000",
         "--shards 2 --system ratis-tuned, '--shards, --preset, --slot, --consistency and --read-from go with --system quorate'",
+        "--consensus paxos --system ratis-tuned, --consensus goes with --system quorate",
         "--preset wan, there is no preset 'wan'",
         "--outstanding 5000 --mode blocking, outstanding",
         "--json /no/such/place/out.json, '--json'",
@@ -51,6 +52,30 @@ class BenchCommandTest {
         BenchOptions options = options(command);
         assertThat(options.rounds()).isEqualTo(rounds);
         assertThat(options.baselineWorkload().isPresent()).isEqualTo(compared);
+    }
+
+    @Test
+    void enginesAreMeasuredInTurnAndCodingLeavesRaftAlone() {
+        BenchOptions options = options("bench append --consensus raft,paxos --coding 2");
+        assertThat(options.rounds()).isEqualTo(2);
+        assertThat(options.subject().name()).isEqualTo("quorate");
+        assertThat(options.subject().settings()).doesNotContainKey("coding");
+        assertThat(options.otherEngines()).singleElement().satisfies(paxos -> {
+            assertThat(paxos.name()).isEqualTo("quorate-paxos");
+            assertThat(paxos.settings()).containsEntry("coding", "2");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "bench append --coding 2, takes no options",
+        "bench failover --coding 2, takes no options",
+        "'bench append --consensus raft,raft', different engines",
+    })
+    void enginesThatCannotBeMeasuredAreRefusedBeforeAnythingStarts(String command, String message) {
+        CommandRun run = CommandRun.of(command.split(" "));
+        assertThat(run.status()).isEqualTo(ExitCode.USAGE.status());
+        assertThat(run.err()).contains(message);
     }
 
     private static BenchOptions options(String command) {

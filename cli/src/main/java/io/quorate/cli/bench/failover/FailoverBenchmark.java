@@ -7,6 +7,7 @@ import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -71,13 +72,14 @@ public final class FailoverBenchmark {
      * @param directory for the files of the nodes; must be new or empty
      * @param keep whether the files stay
      */
-    public FailoverReport run(Path directory, boolean keep) throws IOException, InterruptedException {
+    public FailoverReport run(Consensus consensus, Path directory, boolean keep)
+            throws IOException, InterruptedException {
         try (NodeProcesses nodes = new NodeProcesses(
                         ProcessCluster.open(directory, keep), NODES, jvmArgs, "preset: " + preset + "\n");
                 ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, progress)) {
             nodes.launchAll(NODES);
             admin.init(NODES);
-            admin.createShard(SHARD, "kv", List.of(), NODES);
+            admin.createShard(SHARD, "kv", List.of(), NODES, consensus);
             try (SteadyWriter writer = new SteadyWriter(nodes.addresses(NODES), SHARD, WRITE_PERIOD)) {
                 progress.accept("warming up for " + warmup.toSeconds() + " s");
                 pause(warmup);

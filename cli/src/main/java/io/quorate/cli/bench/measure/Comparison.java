@@ -46,6 +46,16 @@ public record Comparison(List<SystemSummary> systems) {
         return ratioTo(Role.TUNED);
     }
 
+    /** Returns the throughput of each other engine over the subject's, by system; empty if the subject did nothing. */
+    public Map<String, Double> engineRatios() {
+        Map<String, Double> ratios = new LinkedHashMap<>();
+        double reference = subject().entriesPerSecond();
+        systems.stream()
+                .filter(other -> other.role() == Role.ENGINE && reference > 0)
+                .forEach(other -> ratios.put(other.system(), other.entriesPerSecond() / reference));
+        return ratios;
+    }
+
     /** All runs, in the order of rounds and, within one, of systems. */
     public List<RunResult> runs() {
         return systems.stream()

@@ -4,6 +4,8 @@ package io.quorate.cli.bench.measure;
 public enum Role {
     /** The one that is judged. */
     SUBJECT,
+    /** The subject with another consensus engine. */
+    ENGINE,
     /** What it is compared with: bare Ratis with its defaults. */
     BASELINE,
     /** The harder comparison: bare Ratis, tuned. */

@@ -6,10 +6,12 @@ import io.quorate.cli.bench.system.SystemUnderTest;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,20 +32,28 @@ public final class Quorate implements SystemUnderTest {
 
     private final QuorateSetup setup;
 
+    private final Consensus consensus;
+
+    /** With Raft. */
     public Quorate(QuorateSetup setup) {
+        this(setup, Consensus.RAFT);
+    }
+
+    public Quorate(QuorateSetup setup, Consensus consensus) {
         this.setup = setup;
+        this.consensus = consensus;
     }
 
     @Override
     public String name() {
-        return "quorate";
+        return consensus.equals(Consensus.RAFT) ? "quorate" : "quorate-" + consensus.engine();
     }
 
     @Override
     public String description() {
-        String how = setup.equals(QuorateSetup.DEFAULT)
+        String how = setup.equals(QuorateSetup.DEFAULT) && consensus.equals(Consensus.RAFT)
                 ? "product defaults"
-                : setup.byName().entrySet().stream()
+                : settings().entrySet().stream()
                         .map(setting -> setting.getKey() + " " + setting.getValue())
                         .collect(Collectors.joining(", "));
         return "Quorate, " + how + ", key-value machine applying to RocksDB, 1,000,000 keys (100,000 for reads)";
@@ -51,7 +61,12 @@ public final class Quorate implements SystemUnderTest {
 
     @Override
     public Map<String, String> settings() {
-        return setup.byName();
+        Map<String, String> settings = new LinkedHashMap<>(setup.byName());
+        if (!consensus.equals(Consensus.RAFT)) {
+            settings.put("consensus", consensus.engine());
+            settings.putAll(consensus.options());
+        }
+        return settings;
     }
 
     @Override
@@ -88,7 +103,7 @@ public final class Quorate implements SystemUnderTest {
 
     private void createShard(List<String> addresses, ShardId shard) {
         try (ClusterAdmin admin = new ClusterAdmin(addresses, Optional.empty(), PATIENCE, log::info)) {
-            admin.createShard(shard, "kv", List.of(), SERVERS);
+            admin.createShard(shard, "kv", List.of(), SERVERS, consensus);
             if (setup.slot()) {
                 admin.changeSlot(shard, SlotCommand.of(SlotCommand.Operation.CREATE, "unread"));
             }

@@ -63,6 +63,7 @@ public final class HtmlReport {
         tile(Figures.count(subject.entriesPerSecond()), "per second", "");
         comparison.ratioToBaseline().ifPresent(r -> tile(Figures.ratio(r), "of bare Ratis, defaults", ""));
         comparison.ratioToTuned().ifPresent(r -> tile(Figures.ratio(r), "of bare Ratis, tuned", ""));
+        comparison.engineRatios().forEach((system, r) -> tile(Figures.ratio(r), "for " + system, ""));
         tile(Figures.millis(subject.latency(LatencySummary::p50Millis)), "ms, p50", "");
         tile(Figures.millis(subject.latency(LatencySummary::p99Millis)), "ms, p99", "");
         tile(Figures.millis(subject.maxMillis()), "ms, max", "");

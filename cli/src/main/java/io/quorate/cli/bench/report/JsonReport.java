@@ -24,7 +24,8 @@ import java.util.Map;
  * <p>At the top stand the figures of the system that is judged: medians over its runs, {@code maxMillis} the largest,
  * {@code errors} the sum, {@code cpu} and {@code series} those of its typical run. {@code systems} has the same for each system and
  * {@code runs} each single run. {@code ratioToBaseline} and {@code ratioToTuned} are there when those systems were
- * measured. Field names are stable; new ones may come.
+ * measured, and {@code engineRatios} has the throughput of each further engine over that of the judged system.
+ * Field names are stable; new ones may come.
  */
 public final class JsonReport {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
@@ -41,6 +42,8 @@ public final class JsonReport {
         root.setAll(summary(comparison.subject(), header));
         comparison.ratioToBaseline().ifPresent(ratio -> root.put("ratioToBaseline", rounded(ratio)));
         comparison.ratioToTuned().ifPresent(ratio -> root.put("ratioToTuned", rounded(ratio)));
+        comparison.engineRatios().forEach((system, ratio) -> root.withObjectProperty("engineRatios")
+                .put(system, rounded(ratio)));
         RunResult typical = comparison.subject().typical();
         root.set("errorsByKind", errors(typical.measured().errors()));
         root.set("cpu", cpu(typical.cpu()));

@@ -33,6 +33,12 @@ public final class TextReport {
         line(text, table(rows(comparison)));
         ratio(text, comparison.ratioToBaseline(), "bare Ratis with its defaults");
         ratio(text, comparison.ratioToTuned(), "bare Ratis tuned");
+        comparison
+                .engineRatios()
+                .forEach((system, ratio) -> line(
+                        text,
+                        system + " has " + Figures.ratio(ratio) + " the throughput of "
+                                + comparison.subject().system()));
         line(text, "");
         for (RunResult run : comparison.runs()) {
             line(text, "cpu cores, " + run.system() + " " + run.round() + ": " + cpu(run));

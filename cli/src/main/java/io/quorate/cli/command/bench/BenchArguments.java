@@ -18,10 +18,12 @@ import io.quorate.cli.node.Preset;
 import io.quorate.cli.setting.Keywords;
 import io.quorate.cli.text.TerminalText;
 import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.topology.Consensus;
 import io.quorate.wal.log.ReadConsistency;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -181,7 +183,7 @@ public final class BenchArguments {
             names = "--rounds",
             converter = Converters.Count.class,
             description = "How often each system is measured, up to 1000. Default: 1 round, or " + BASELINE_ROUNDS
-                    + " with --baseline.")
+                    + " with --baseline or several engines.")
     private Integer rounds;
 
     @Option(
@@ -221,6 +223,9 @@ public final class BenchArguments {
     private Path htmlFile;
 
     @Mixin
+    private BenchEngines engines;
+
+    @Mixin
     private BenchNodes nodes;
 
     /** Appends, and prints its table. */
@@ -251,13 +256,19 @@ public final class BenchArguments {
             refuse(
                     !quorate && !setup.equals(QuorateSetup.DEFAULT),
                     "--shards, --preset, --slot, --consistency and --read-from go with --system quorate");
+            List<Consensus> measured = engines.all();
+            refuse(!quorate && !measured.equals(List.of(Consensus.RAFT)), "--consensus goes with --system quorate");
             Workload workload =
                     new Workload(kind, mode, clients, outstanding, connections, valueBytes, pack, arrivals());
             return new BenchOptions(
-                    quorate ? new Quorate(setup) : system,
+                    quorate ? new Quorate(setup, measured.get(0)) : system,
+                    measured.stream()
+                            .skip(1)
+                            .<SystemUnderTest>map(engine -> new Quorate(setup, engine))
+                            .toList(),
                     workload,
                     baseline ? Optional.of(baselineWorkload(workload)) : Optional.empty(),
-                    rounds != null ? rounds : baseline ? BASELINE_ROUNDS : 1,
+                    rounds != null ? rounds : baseline || measured.size() > 1 ? BASELINE_ROUNDS : 1,
                     plan(),
                     nodes.directory(),
                     nodes.keep(),

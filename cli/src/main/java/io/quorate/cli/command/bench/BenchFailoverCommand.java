@@ -2,12 +2,17 @@ package io.quorate.cli.command.bench;
 
 import io.quorate.cli.bench.failover.Disturbance;
 import io.quorate.cli.bench.failover.FailoverBenchmark;
+import io.quorate.cli.bench.failover.FailoverComparison;
 import io.quorate.cli.bench.failover.FailoverReport;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.node.Preset;
+import io.quorate.topology.Consensus;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +36,7 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {
             "  quorate bench failover --disturbance kill --rounds 20",
+            "  quorate bench failover --consensus raft,paxos",
             "  quorate bench failover --disturbance transfer --json"
         })
 final class BenchFailoverCommand implements Callable<Integer> {
@@ -81,14 +87,32 @@ final class BenchFailoverCommand implements Callable<Integer> {
     private Duration calm;
 
     @Mixin
+    private BenchEngines engines;
+
+    @Mixin
     private BenchNodes nodes;
 
     @Override
     public Integer call() {
         FailoverBenchmark benchmark = benchmark();
-        FailoverReport report = BenchNodes.measure(() -> benchmark.run(nodes.directory("failover"), nodes.keep()));
-        output.print(report, report.text());
+        List<Consensus> measured = engines.all();
+        if (measured.size() == 1) {
+            FailoverReport report = measure(benchmark, measured.get(0), "failover");
+            output.print(report, report.text());
+        } else {
+            Map<String, FailoverReport> reports = new LinkedHashMap<>();
+            for (Consensus engine : measured) {
+                output.progress("measuring " + engine);
+                reports.put(engine.engine(), measure(benchmark, engine, "failover-" + engine.engine()));
+            }
+            FailoverComparison comparison = new FailoverComparison(reports);
+            output.print(comparison, comparison.text());
+        }
         return ExitCode.OK.status();
+    }
+
+    private FailoverReport measure(FailoverBenchmark benchmark, Consensus engine, String directory) {
+        return BenchNodes.measure(() -> benchmark.run(engine, nodes.directory(directory), nodes.keep()));
     }
 
     private FailoverBenchmark benchmark() {

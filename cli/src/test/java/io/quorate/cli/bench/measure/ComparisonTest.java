@@ -104,4 +104,15 @@ class ComparisonTest {
         assertThat(comparison.subject().system()).isEqualTo("a");
         assertThat(comparison.ratioToBaseline()).isEmpty();
     }
+
+    @Test
+    void anotherEngineIsComparedWithTheSubject() {
+        Comparison comparison = Comparison.of(List.of(
+                ResultSamples.run(Role.SUBJECT, "quorate", 1, 100),
+                ResultSamples.run(Role.ENGINE, "quorate-paxos", 1, 150),
+                ResultSamples.run(Role.BASELINE, "ratis", 1, 50)));
+
+        assertThat(comparison.engineRatios()).containsOnlyKeys("quorate-paxos").containsValue(1.5);
+        assertThat(comparison.ratioToBaseline()).hasValue(2);
+    }
 }
