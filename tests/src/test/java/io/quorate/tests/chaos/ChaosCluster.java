@@ -13,6 +13,7 @@ import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.logapp.LogQuery;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -87,7 +88,11 @@ final class ChaosCluster implements AutoCloseable {
 
     private void found(ShardId shard, String application) {
         admin.createShard(
-                shard, application, voters == NODES ? List.of() : List.of(new NodeId("n1"), new NodeId("n2")), voters);
+                shard,
+                application,
+                voters == NODES ? List.of() : List.of(new NodeId("n1"), new NodeId("n2")),
+                voters,
+                SuiteEngine.consensus());
         if (voters < NODES) {
             admin.addPeer(shard, nodes.address(NODES), Role.WITNESS);
         }

@@ -3,6 +3,7 @@ package io.quorate.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.tests.cluster.RaftOnly;
 import io.quorate.tests.history.CheckBudget;
 import io.quorate.tests.history.CheckResult;
 import io.quorate.tests.history.HistoryCheck;
@@ -18,8 +19,6 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Clients of three node processes that are killed, stopped and cut off from one another, as drawn from a seed. The history of what the
@@ -36,9 +35,18 @@ class ChaosTest {
 
     private final long seed = Long.getLong("chaos.seed", new Random().nextLong());
 
-    @ParameterizedTest(name = "the third node is a {0}")
-    @EnumSource(names = {"VOTER", "WITNESS"})
-    void historyIsLinearizableAndNothingAcknowledgedIsLost(Role third) throws Exception {
+    @Test
+    void historyIsLinearizableAndNothingAcknowledgedIsLost() throws Exception {
+        runAndCheck(Role.VOTER);
+    }
+
+    @Test
+    @RaftOnly("only Raft has witnesses")
+    void historyIsLinearizableAndNothingAcknowledgedIsLostWithAWitness() throws Exception {
+        runAndCheck(Role.WITNESS);
+    }
+
+    private void runAndCheck(Role third) throws Exception {
         ChaosRun run = new ChaosRun(
                 third.holdsData() ? "mixed" : "witness",
                 seed,

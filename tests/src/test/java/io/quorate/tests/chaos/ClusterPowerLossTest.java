@@ -3,6 +3,7 @@ package io.quorate.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.tests.cluster.RaftOnly;
 import io.quorate.topology.Role;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
@@ -88,6 +89,7 @@ class ClusterPowerLossTest {
 
     /** One voter is down under load, and the other one stays down behind the loss of power: nothing but the witness' disk has the entries. */
     @Test
+    @RaftOnly("only Raft has witnesses")
     void whatAWitnessAcknowledgedSurvivesALossOfPower() throws Exception {
         Report report = Report.begin("power-witness", 0);
         try (PoweredCluster powered =

@@ -10,6 +10,7 @@ import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -107,7 +108,7 @@ class KillTest {
                 ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, line -> {})) {
             nodes.launchAll(NODES);
             admin.init(NODES);
-            admin.createShard(SHARD, "log", List.of(), NODES);
+            admin.createShard(SHARD, "log", List.of(), NODES, SuiteEngine.consensus());
             try (QuorateClient client =
                     QuorateClient.create(ClientConfig.of(nodes.addresses(NODES).toArray(String[]::new))
                             .withTimeout(PATIENCE))) {

@@ -17,6 +17,7 @@ import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.subscribe.KvMirror;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogSlice;
@@ -70,7 +71,7 @@ class MirrorCrashTest {
             nodes.launchAll(1);
             admin = new ClusterAdmin(nodes.addresses(1), Optional.empty(), PATIENCE, line -> {});
             admin.init(1);
-            admin.createShard(SHARD, KvApplication.NAME, List.of(), 1);
+            admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
             slotCreated = new Lsn(admin.changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, slot))
                     .path("lsn")
                     .asLong());

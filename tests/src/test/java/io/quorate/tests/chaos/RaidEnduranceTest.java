@@ -7,6 +7,7 @@ import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.io.DurableFiles;
@@ -94,7 +95,8 @@ class RaidEnduranceTest {
         try (NodeProcesses nodes = new NodeProcesses(processes, NODES, JVM, "");
                 ClusterAdmin admin = ClusterAdmin.of(nodes.addresses(VOTERS).toArray(String[]::new))) {
             nodes.found(admin, VOTERS, NODES);
-            admin.createShard(SHARD, LogApplication.NAME, NodeProcesses.ids(1, VOTERS), VOTERS);
+            admin.createShard(
+                    SHARD, LogApplication.NAME, NodeProcesses.ids(1, VOTERS), VOTERS, SuiteEngine.consensus());
             long end = System.nanoTime() + LENGTH.toNanos();
             while (System.nanoTime() - end < 0) {
                 round(nodes, admin, processes.directory());
@@ -117,7 +119,7 @@ class RaidEnduranceTest {
                         new NodeProcesses(ProcessCluster.open(directory.resolve("nodes"), false), 2, JVM, "");
                 ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
             nodes.found(admin, 1, 2);
-            admin.createShard(SHARD, LogApplication.NAME, NodeProcesses.ids(1, 1), 1);
+            admin.createShard(SHARD, LogApplication.NAME, NodeProcesses.ids(1, 1), 1, SuiteEngine.consensus());
             InputStream stall = new InputStream() {
                 @Override
                 public int read() {

@@ -13,6 +13,7 @@ import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -75,8 +76,8 @@ class ShipCrashTest {
                 ClusterAdmin standby = admin(second)) {
             primary.init(NODES);
             standby.init(NODES);
-            primary.createShard(SHARD, LogApplication.NAME, List.of(), NODES);
-            standby.createStandby(SHARD, LogApplication.NAME, List.of(), NODES);
+            primary.createShard(SHARD, LogApplication.NAME, List.of(), NODES, SuiteEngine.consensus());
+            standby.createStandby(SHARD, LogApplication.NAME, List.of(), NODES, SuiteEngine.consensus());
             String target = new ShipTarget(second.addresses(NODES), Optional.empty(), Compression.LZ4).toString();
             primary.changeSlot(SHARD, new SlotCommand(Operation.CREATE, "dr", Lsn.ZERO, 0, target, false));
             Random random = new Random(7);

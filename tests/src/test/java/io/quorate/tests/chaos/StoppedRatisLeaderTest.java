@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
+import io.quorate.tests.cluster.RaftOnly;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * answers reads that waited in its socket with the old value, before it learns that it was replaced.
  */
 @Tag("chaos")
+@RaftOnly("runs Ratis alone")
 class StoppedRatisLeaderTest {
     private static final int SERVERS = 3;
     /** It takes luck: in the first run 2 of 12 rounds had a stale read. */

@@ -95,6 +95,7 @@ class BadInputTest {
     }
 
     @Test
+    @RaftOnly("uses a Ratis client")
     void aForeignPayloadByARawRaftClientIsRefused() throws IOException {
         List<RaftPeer> peers = before.peers().stream()
                 .map(peer -> RaftPeer.newBuilder()

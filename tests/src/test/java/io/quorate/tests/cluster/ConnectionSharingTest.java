@@ -113,6 +113,7 @@ class ConnectionSharingTest {
     }
 
     @Test
+    @RaftOnly("counts Ratis' fsyncs")
     void appendsOfManyConnectionsShareRaftEntriesAndFsyncs() {
         try (InProcessCluster cluster = new InProcessCluster(
                         directory, List.of(() -> new Ledger(this::hold)), config -> pipeline(config, 1));

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A disk that changes what lies in the log of a leader that runs, where it has to be read again for a follower that was away. */
 @Tag("integration")
+@RaftOnly("damages the segments of Ratis' log")
 class DamagedLogTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

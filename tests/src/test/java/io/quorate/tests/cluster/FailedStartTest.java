@@ -133,6 +133,7 @@ class FailedStartTest {
     }
 
     @Test
+    @RaftOnly("injects a failure into Ratis")
     void aShardThatFailsBehindItsStateMachineIsOpenedOnceItCan() {
         String started = "RaftServerImpl.startComplete";
         try (InProcessCluster cluster =

@@ -61,9 +61,11 @@ class FoundingTest {
         HostedShard replica = cluster.shard(node, shard);
         assertThat(replica.status().peers()).as("configuration of " + node).isEmpty();
         long epoch = replica.status().epoch();
-        assertThat(epoch)
-                .as("it remembers the term in which it promised something last")
-                .isPositive();
+        if (SuiteEngine.isRaft()) { // A Paxos replica promises ballots, and learns its epoch from the log.
+            assertThat(epoch)
+                    .as("it remembers the term in which it promised something last")
+                    .isPositive();
+        }
         Awaitility.await(node + " through several election timeouts")
                 .during(Duration.ofSeconds(4))
                 .atMost(PATIENCE)
@@ -131,8 +133,9 @@ class FoundingTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor other = cluster.found(1, "other", Ledger.NAME);
-            ShardDescriptor shard =
-                    new ShardDescriptor(cluster.id(), new ShardId("s1"), Generation.FIRST, Ledger.NAME, other.peers());
+            ShardDescriptor shard = new ShardDescriptor(
+                            cluster.id(), new ShardId("s1"), Generation.FIRST, Ledger.NAME, other.peers())
+                    .withConsensus(other.consensus());
             cluster.host("n1").remove(shard);
             cluster.host("n1").remove(shard);
             for (int i = 0; i < 2; i++) {
@@ -143,7 +146,8 @@ class FoundingTest {
                 cluster.start("n1");
             }
             ShardDescriptor next = new ShardDescriptor(
-                    cluster.id(), shard.shard(), Generation.FIRST.next(), Ledger.NAME, other.peers());
+                            cluster.id(), shard.shard(), Generation.FIRST.next(), Ledger.NAME, other.peers())
+                    .withConsensus(other.consensus());
             cluster.host("n1").found(next);
             cluster.host("n1").remove(shard);
             assertThat(cluster.leader(next).descriptor()).isEqualTo(next);

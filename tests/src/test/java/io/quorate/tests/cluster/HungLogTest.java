@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A log that hangs where nobody else can lead meanwhile. */
 @Tag("integration")
+@RaftOnly("holds Ratis' log thread")
 class HungLogTest {
     /** A thread of Ratis that alone writes and syncs a log, before its first task. */
     private static final String LOG_THREAD = "SegmentedRaftLogWorker.runWorker";

@@ -64,7 +64,7 @@ public final class InProcessCluster implements AutoCloseable {
     private final RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.lan());
     private final Map<String, Peer> peers = new TreeMap<>();
     private final Map<String, RatisShardHost> running = new ConcurrentSkipListMap<>();
-    private Consensus consensus = Consensus.RAFT;
+    private Consensus consensus = Partition.engine();
 
     public InProcessCluster(
             Path directory, List<Supplier<Application>> applications, UnaryOperator<HostConfig> tuning) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * over as it stopped: the other one led from then on, and never committed the first entry of its term.
  */
 @Tag("integration")
+@RaftOnly("drops Ratis' messages")
 class LostAcknowledgementTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A change of members or of the leader that may still come about is never called a refusal. */
 @Tag("integration")
+@RaftOnly("Ratis logs a change before it asks the voters; PaxosPartitionTest has this guarantee")
 class MembershipOutcomeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

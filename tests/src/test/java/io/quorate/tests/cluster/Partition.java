@@ -1,7 +1,9 @@
 package io.quorate.tests.cluster;
 
+import io.quorate.topology.Consensus;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,9 +16,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.CodeInjectionForTesting;
 
 /**
- * Cuts Raft peers of this process off from all others, in both directions: what would arrive is refused. Those that are cut off reach
+ * Cuts peers of this process off from all others, in both directions: what would arrive is refused. Those that are cut off reach
  * each other. There is one at a time, since Ratis knows one injection per point. While there is one, heartbeats are not shared
- * ({@link #HEARTBEATS}): those of each shard pass here, or not.
+ * ({@link #HEARTBEATS}): those of each shard pass here, or not. A Paxos shard is affected only if it was created with {@link #engine}.
  */
 public final class Partition implements AutoCloseable {
     private static final String APPEND = "RaftServerImpl.appendEntries";
@@ -28,9 +30,12 @@ public final class Partition implements AutoCloseable {
     /** To stand before the services of each node. */
     static final ServerInterceptor HEARTBEATS = refusing("quorate.Peer/Heartbeat", THERE);
 
+    private static volatile Optional<Partition> current = Optional.empty();
+
     private final Set<String> isolated = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> last = new ConcurrentHashMap<>();
     private final Map<String, Integer> asked = new ConcurrentHashMap<>();
+    private volatile boolean withholdsShares;
 
     public Partition() {
         THERE.set(true);
@@ -45,6 +50,25 @@ public final class Partition implements AutoCloseable {
             checkEntries(local.toString(), (AppendEntriesRequestProto) arguments[1]);
             return false;
         });
+        current = Optional.of(this);
+    }
+
+    /** Returns the {@link SuiteEngine} in a form that a partition can cut. */
+    public static Consensus engine() {
+        return SuiteEngine.consensus().equals(SuiteEngine.PAXOS) ? PartitionedPaxos.ENGINE : SuiteEngine.consensus();
+    }
+
+    static Optional<Partition> current() {
+        return current;
+    }
+
+    boolean separates(Object one, Object other) {
+        return isolated.contains(String.valueOf(one)) != isolated.contains(String.valueOf(other));
+    }
+
+    /** Returns the last index that a peer may be given. */
+    long lastIndexFor(Object peer) {
+        return last.getOrDefault(peer.toString(), Long.MAX_VALUE);
     }
 
     /** Refuses the calls of one method while a flag is set. */
@@ -64,7 +88,7 @@ public final class Partition implements AutoCloseable {
     }
 
     private boolean check(Object local, Object remote, Object... arguments) {
-        if (isolated.contains(String.valueOf(local)) != isolated.contains(String.valueOf(remote))) {
+        if (separates(local, remote)) {
             throw new IllegalStateException("partition between " + local + " and " + remote);
         }
         return false;
@@ -72,7 +96,7 @@ public final class Partition implements AutoCloseable {
 
     private void checkEntries(String local, AppendEntriesRequestProto request) {
         int count = request.getEntriesCount();
-        if (count > 0 && request.getEntries(count - 1).getIndex() > last.getOrDefault(local, Long.MAX_VALUE)) {
+        if (count > 0 && request.getEntries(count - 1).getIndex() > lastIndexFor(local)) {
             throw new IllegalStateException("no entry behind " + last.get(local) + " comes to " + local);
         }
     }
@@ -91,6 +115,15 @@ public final class Partition implements AutoCloseable {
         last.put(peer, index);
     }
 
+    /** From now on a Paxos replica that has one share of a coded entry is not given the others. */
+    public void withholdMissingShares() {
+        withholdsShares = true;
+    }
+
+    boolean withholdsShares() {
+        return withholdsShares;
+    }
+
     /** How often a peer was asked for its vote, before each election and in it, by others that reached it. */
     public int votesAskedOf(String peer) {
         return asked.getOrDefault(peer, 0);
@@ -99,11 +132,13 @@ public final class Partition implements AutoCloseable {
     public void heal() {
         isolated.clear();
         last.clear();
+        withholdsShares = false;
     }
 
     @Override
     public void close() {
         THERE.set(false);
+        current = Optional.empty();
         List.of(APPEND, VOTE, INSTALL).forEach(CodeInjectionForTesting::remove);
     }
 }

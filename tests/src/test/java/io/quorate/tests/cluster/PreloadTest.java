@@ -54,7 +54,8 @@ class PreloadTest {
     private ShardDescriptor startAll(String... nodes) {
         List<Peer> members = Stream.of(nodes).map(cluster::define).toList();
         Stream.of(nodes).forEach(cluster::start);
-        return new ShardDescriptor(cluster.id(), SHARD, Generation.FIRST, Ledger.NAME, 1, true, members);
+        return new ShardDescriptor(cluster.id(), SHARD, Generation.FIRST, Ledger.NAME, 1, true, members)
+                .withConsensus(Partition.engine());
     }
 
     private Optional<ShipAnswer> send(String node, LogRecord record) {
@@ -119,6 +120,7 @@ class PreloadTest {
 
     /** The checkpoint is in its place, and Ratis has not made anything of the group yet. */
     @Test
+    @RaftOnly("blocks Ratis' group directory")
     void aFounderThatEndedBehindTheRenameGoesOnWithItsState() throws IOException {
         ShardDescriptor shard = startAll("n1");
         Optional<String> chosen = seal("n1", shard, MadeUpLog.shipped(1, 20));

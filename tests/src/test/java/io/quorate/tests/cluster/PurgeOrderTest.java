@@ -190,7 +190,7 @@ class PurgeOrderTest {
     }
 
     private static long newestCheckpoint(InProcessCluster cluster, ShardDescriptor shard) {
-        Path snapshots = cluster.directory("n1").resolve("raft/" + shard.groupId() + "/sm");
+        Path snapshots = Replicas.checkpoints(cluster.directory("n1"), shard);
         try (var entries = Files.list(snapshots)) {
             return entries.map(entry -> entry.getFileName().toString())
                     .filter(name -> name.startsWith("checkpoint."))

@@ -30,7 +30,7 @@ class QuietShardTest {
     Path directory;
 
     private static long checkpoints(Path group) throws IOException {
-        try (Stream<Path> entries = Files.list(group.resolve("sm"))) {
+        try (Stream<Path> entries = Files.list(group)) {
             return entries.filter(entry -> entry.getFileName().toString().startsWith("checkpoint."))
                     .count();
         }
@@ -42,7 +42,7 @@ class QuietShardTest {
                 directory, List.of(Ledger::new), config -> config.withCheckpoints(Duration.ofDays(1), 1L << 40))) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             HostedShard alone = cluster.leader(shard);
-            Path group = cluster.directory("n1").resolve("raft/" + shard.groupId());
+            Path group = Replicas.checkpoints(cluster.directory("n1"), shard);
             for (int round = 1; round <= 5; round++) {
                 LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry " + round));
                 assertThat(alone.append(record, WriteConcern.MAJORITY, PATIENCE).join())

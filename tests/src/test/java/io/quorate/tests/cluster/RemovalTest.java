@@ -51,7 +51,8 @@ class RemovalTest {
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("of the first life"));
             before.append(record, WriteConcern.MAJORITY, PATIENCE).join();
             ShardDescriptor second = new ShardDescriptor(
-                    cluster.id(), first.shard(), first.generation().next(), Ledger.NAME, first.peers());
+                            cluster.id(), first.shard(), first.generation().next(), Ledger.NAME, first.peers())
+                    .withConsensus(first.consensus());
 
             // this node was away when the first life was removed, and hears of the second only
             cluster.host("n1").found(second);
@@ -82,9 +83,13 @@ class RemovalTest {
             cluster.awaitLeader(other);
             cluster.stop("n1");
             beginRemoval(cluster.directory("n1").resolve("shards/s1.shard"));
-            Path group = cluster.directory("n1").resolve("raft/" + shard.groupId());
-            // files go in the order of the directory: here the vote first, and the log is left
-            assertThat(Files.deleteIfExists(group.resolve("current/raft-meta"))).isTrue();
+            Path group = Replicas.directory(cluster.directory("n1"), shard);
+            assertThat(group).exists();
+            if (SuiteEngine.isRaft()) {
+                // files go in the order of the directory: here the vote first, and the log is left
+                assertThat(Files.deleteIfExists(group.resolve("current/raft-meta")))
+                        .isTrue();
+            }
 
             cluster.start("n1");
 
@@ -115,7 +120,7 @@ class RemovalTest {
             Files.delete(obstacle.resolve("not empty"));
             Files.delete(obstacle);
             // and of the group a part is left
-            Path current = cluster.directory(node).resolve("raft/" + shard.groupId() + "/current");
+            Path current = Replicas.directory(cluster.directory(node), shard).resolve("current");
             Files.createDirectories(current);
             Files.writeString(current.resolve("log_inprogress_0"), "half a segment");
 

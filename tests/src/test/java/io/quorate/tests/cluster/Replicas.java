@@ -3,7 +3,9 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.shard.lifecycle.ReplicaLogs;
 import io.quorate.statemachine.store.StateDigest;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
@@ -82,8 +84,11 @@ public final class Replicas {
                 (lsn, payload) -> assertThat(found.get(payload)).as(payload).isEqualTo(lsn));
     }
 
-    /** Index of the first entry that the Raft log of a node still holds. */
+    /** Index of the first entry that the consensus log of a node still holds. For Raft, the segment files tell. */
     public static long firstLoggedIndex(InProcessCluster cluster, String node, ShardDescriptor shard) {
+        if (!isRaft(shard)) {
+            return ReplicaLogs.progress(cluster.shard(node, shard)).first();
+        }
         Path log = cluster.directory(node)
                 .resolve("raft")
                 .resolve(shard.groupId().toString())
@@ -98,6 +103,21 @@ public final class Replicas {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the directory that holds a replica's checkpoints, and for Raft also its log. It exists as long as the replica does. */
+    public static Path directory(Path data, ShardDescriptor shard) {
+        return data.resolve(isRaft(shard) ? "raft" : "checkpoints")
+                .resolve(shard.groupId().toString());
+    }
+
+    /** Returns the parent directory of a replica's checkpoints. */
+    public static Path checkpoints(Path data, ShardDescriptor shard) {
+        return isRaft(shard) ? directory(data, shard).resolve("sm") : directory(data, shard);
+    }
+
+    private static boolean isRaft(ShardDescriptor shard) {
+        return shard.consensus().equals(Consensus.RAFT);
     }
 
     /** Nodes whose replica is not in order, with what is wrong. */

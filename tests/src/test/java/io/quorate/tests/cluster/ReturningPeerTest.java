@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the majority of a shard that is no more.
  */
 @Tag("integration")
+@RaftOnly("counts Raft's requests for votes")
 class ReturningPeerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** A few of these fill a message between peers. */

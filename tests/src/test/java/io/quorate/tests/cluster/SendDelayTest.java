@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader holds back, and for whom it does not. No heartbeat is due while a test lasts, so none makes up for what was not sent. */
 @Tag("integration")
+@RaftOnly("the send delay is a setting of Raft")
 class SendDelayTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration FOR_EVER = Duration.ofMinutes(15);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Shards with nothing to say are kept from elections by one message from node to node, and not by one for each of them. */
 @Tag("integration")
+@RaftOnly("counts Ratis' heartbeats")
 class SharedHeartbeatsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SHARDS = 8;

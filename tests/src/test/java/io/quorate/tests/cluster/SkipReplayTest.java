@@ -106,14 +106,21 @@ class SkipReplayTest {
         }
     }
 
+    /** Only Raft has a floor. Other engines bound what was applied by their synced log, which a power loss leaves as a stop does. */
+    private static byte[] readFloor(Path current) throws IOException {
+        return SuiteEngine.isRaft() ? Files.readAllBytes(current.resolve(CommittedFloor.FILE_NAME)) : new byte[0];
+    }
+
     /** What a power loss leaves of the floor, which nobody syncs: as it was before the last entries. */
     private static void loseFloor(Path current, byte[] earlierFloor) throws IOException {
         Files.write(current.resolve(CommittedFloor.FILE_NAME), earlierFloor);
     }
 
     private static void losePower(Path current, byte[] earlierFloor) throws IOException {
-        loseFloor(current, earlierFloor);
-        AppliedBound.settle(current, -1, UUID.randomUUID()); // as the boot before this one left it
+        if (SuiteEngine.isRaft()) {
+            loseFloor(current, earlierFloor);
+            AppliedBound.settle(current, -1, UUID.randomUUID()); // as the boot before this one left it
+        }
     }
 
     private interface Loss {
@@ -134,6 +141,7 @@ class SkipReplayTest {
 
     /** The control: what the boot of the machine that is kept beside the floor is for. */
     @Test
+    @RaftOnly("only Raft has a floor")
     void withoutTheNoteOfAnotherBootTheFloorThatIsLeftLetsItBeHeld() throws IOException {
         parkAtWhatWasApplied(SkipReplayTest::loseFloor, (cluster, shard, poison) -> assertThat(
                         cluster.host("n1").holdEntry(shard.groupId(), poison, 1))
@@ -154,7 +162,7 @@ class SkipReplayTest {
             cluster.leader(shard)
                     .append(record("good"), WriteConcern.MAJORITY, PATIENCE)
                     .join();
-            byte[] earlier = Files.readAllBytes(current.resolve(CommittedFloor.FILE_NAME));
+            byte[] earlier = readFloor(current);
             Lsn poison = ((Committed) cluster.leader(shard)
                             .append(record("poison"), WriteConcern.MAJORITY, PATIENCE)
                             .join())
@@ -185,7 +193,7 @@ class SkipReplayTest {
                             .join())
                     .lsn()
                     .next();
-            byte[] earlier = Files.readAllBytes(current.resolve(CommittedFloor.FILE_NAME));
+            byte[] earlier = readFloor(current);
             cluster.leader(shard).append(record("poison"), WriteConcern.MAJORITY, Duration.ofSeconds(1));
             awaitParked(cluster.shard("n1", shard));
             cluster.stop("n1");

@@ -77,6 +77,7 @@ class StagingTest {
 
     @ParameterizedTest(name = "the observer has the joint configuration: {0}")
     @ValueSource(booleans = {false, true})
+    @RaftOnly("withholds Raft's joint configuration")
     void aLeaderThatEndsWhileItGivesAVoteIsElectedAgain(boolean hasJoint) {
         try (Partition partition = new Partition();
                 InProcessCluster cluster =
@@ -137,7 +138,7 @@ class StagingTest {
 
             assertThat(installs).hasValue(0);
             assertThatThrownBy(leader.membership().put(second.withRole(Role.OBSERVER), PATIENCE)::join)
-                    .hasMessageContaining("remove it and add it again");
+                    .hasMessageContainingAll("remove it", "add it again");
         }
     }
 
@@ -150,7 +151,8 @@ class StagingTest {
             HostedShard leader = cluster.leader(shard);
             append(leader, "alone", WriteConcern.ALL, PATIENCE);
             Peer second = letObserve(cluster, shard, "n2");
-            long out = leader.status().committedIndex() + 2;
+            // Raft takes the observer out in two entries before it gives it a vote. Paxos promotes it in one step.
+            long out = leader.status().committedIndex() + (SuiteEngine.isRaft() ? 2 : 0);
             partition.isolate(second.id().toString());
 
             CompletableFuture<Void> promoted = leader.membership().put(second, PATIENCE);
@@ -170,6 +172,7 @@ class StagingTest {
     }
 
     @Test
+    @RaftOnly("changes a setting of Ratis")
     void aPromotionThatIsGivenUpHalfWayIsNoRefusal() throws ReflectiveOperationException {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
@@ -203,6 +206,7 @@ class StagingTest {
     }
 
     @Test
+    @RaftOnly("drops Ratis' messages")
     void anIdleShardLetsInWhoseAnswerToItsLastEntryWasLost() {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {

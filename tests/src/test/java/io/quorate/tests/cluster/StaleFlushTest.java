@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An entry that a follower has in memory, in the place of one that lies on its disk, is not on its disk. */
 @Tag("integration")
+@RaftOnly("holds Ratis' log thread")
 class StaleFlushTest {
     private static final String LOG_THREAD = "SegmentedRaftLogWorker.runWorker";
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -37,6 +37,7 @@ class StaleReadTest {
 
     @Tag("integration")
     @Test
+    @RaftOnly("runs Ratis alone")
     void ratisOwnLinearizableReadIsStaleOnAnIsolatedLeader() throws IOException {
         try (Partition partition = new Partition();
                 BareRatis ratis = new BareRatis(directory)) {
@@ -86,6 +87,7 @@ class StaleReadTest {
     }
 
     @Test
+    @RaftOnly("gates Raft's probes; PaxosPartitionTest has this guarantee")
     void ourReadIsRefusedOnAnIsolatedLeaderAndNeverStale() {
         PeerGate gate = new PeerGate();
         try (Partition partition = new Partition();

@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /** A node that stops waits for no stream that nobody ends. */
 @Tag("integration")
+@RaftOnly("plays a Ratis follower")
 class StopTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

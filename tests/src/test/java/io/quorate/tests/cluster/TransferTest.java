@@ -113,6 +113,7 @@ class TransferTest {
     }
 
     @Test
+    @RaftOnly("uses a Ratis client")
     void aLeaderThatRatisLetsAppendNothingBehindAFailedTransferResigns() throws IOException {
         ShardDescriptor shard = cluster.bootstrap(3, "failed", Ledger.NAME);
         LogStatus before = cluster.leader(shard).status();

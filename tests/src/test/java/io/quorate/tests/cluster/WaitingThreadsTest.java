@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Threads of Ratis that have nothing to do wait, and do not look again and again: with hundreds of shards that is most of an idle node. */
 @Tag("integration")
+@RaftOnly("watches Ratis' threads")
 class WaitingThreadsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int REPLICAS = 3;

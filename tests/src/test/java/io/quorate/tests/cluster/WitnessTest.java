@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Voters with data and a witness, all of which let their logs go as soon as they may. */
 @Tag("integration")
+@RaftOnly("only Raft has witnesses")
 class WitnessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String WITNESS = "w";

@@ -9,6 +9,8 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.tests.cluster.Replicas;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -40,7 +42,7 @@ class CheckpointTransferTest {
 
     private void writeCheckpoint(ClusterAdmin admin) {
         admin.init(1);
-        admin.createShard(SHARD, "kv", List.of(), 1);
+        admin.createShard(SHARD, "kv", List.of(), 1, SuiteEngine.consensus());
         try (QuorateClient client = QuorateClient.of(first)) {
             KvClient.of(client.shard(SHARD)).put(Bytes.utf8("k"), Bytes.utf8("v"));
         }
@@ -52,7 +54,7 @@ class CheckpointTransferTest {
     }
 
     private static Path checkpointFile(Path data, HostedShard shard) throws IOException {
-        Path checkpoints = data.resolve("raft/" + shard.descriptor().groupId() + "/sm");
+        Path checkpoints = Replicas.checkpoints(data, shard.descriptor());
         try (Stream<Path> files = Files.walk(checkpoints)) {
             return files.filter(file -> file.toString().endsWith(".sst"))
                     .findFirst()

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -105,7 +106,7 @@ class ClusterFoundingTest {
         String fifth = nodes.start("n5");
         try (ClusterAdmin admin = admin(addresses)) {
             ShardId shard = new ShardId("s1");
-            admin.createShard(shard, Ledger.NAME, List.of(new NodeId("n1")), 1);
+            admin.createShard(shard, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
             admin.addPeer(shard, fourth, true);
             admin.removePeer(shard, new NodeId("n4")); // knows of no other node any more
         }

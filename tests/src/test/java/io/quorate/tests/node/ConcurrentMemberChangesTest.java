@@ -9,6 +9,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterTopology;
 import io.quorate.statemachine.node.ShardMembers;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
@@ -62,7 +63,7 @@ class ConcurrentMemberChangesTest {
 
     private static ShardId create(String name, NodeId... voters) {
         ShardId shard = new ShardId(name);
-        admin.createShard(shard, KvApplication.NAME, List.of(voters), voters.length);
+        admin.createShard(shard, KvApplication.NAME, List.of(voters), voters.length, SuiteEngine.consensus());
         return shard;
     }
 
@@ -120,8 +121,10 @@ class ConcurrentMemberChangesTest {
     void aPlanNoticesThatItsShardWasCreatedElsewhere() {
         ShardId shard = new ShardId("raced");
         ClusterTopology.Look seen = admin.topology().look();
+        // A plan creates Raft shards, so the rival does too: only the members differ.
+        Runnable rival = () -> admin.createShard(shard, KvApplication.NAME, List.of(N3), 1);
 
-        assertChanged(() -> admin.topology().apply(seen, plan(seen, shard, N1, N2), step -> create("raced", N3)));
+        assertChanged(() -> admin.topology().apply(seen, plan(seen, shard, N1, N2), step -> rival.run()));
     }
 
     @Test

@@ -8,6 +8,9 @@ import io.quorate.cli.command.Main;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.RaftOnly;
+import io.quorate.tests.cluster.Replicas;
+import io.quorate.tests.cluster.SuiteEngine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -54,7 +57,7 @@ class DamagedDirectoryTest {
         admin = nodes.admin();
         client = nodes.client();
         admin.init(3);
-        admin.createShard(Orders.SHARD, "kv", List.of(), 3);
+        admin.createShard(Orders.SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
         Orders.putAll(client, KEYS);
         Orders.assertEqualDigests(admin, 3);
     }
@@ -71,8 +74,7 @@ class DamagedDirectoryTest {
     }
 
     private Path group() {
-        return victim().resolve("raft")
-                .resolve(admin.find(Orders.SHARD).groupId().toString());
+        return Replicas.directory(victim(), admin.find(Orders.SHARD));
     }
 
     private static Path one(Path root, Predicate<Path> wanted) throws IOException {
@@ -83,6 +85,7 @@ class DamagedDirectoryTest {
 
     @Tag("integration")
     @Test
+    @RaftOnly("tears a segment of Ratis' log")
     void aTornTailIsCutAndTheNodeGoesOnWithWhatItHad() throws IOException {
         Path group = group();
         nodes.stop(VICTIM);
@@ -120,9 +123,9 @@ class DamagedDirectoryTest {
     void aDamagedCheckpointIsRefusedByFileAndTheNodeComesBackOnAnEmptyDisk() throws IOException {
         assertThat(admin.checkpoint(Orders.SHARD)).hasSize(3);
         Orders.put(client, KEYS);
-        Path group = group();
+        Path checkpoints = Replicas.checkpoints(victim(), admin.find(Orders.SHARD));
         nodes.stop(VICTIM);
-        Path table = one(group.resolve("sm"), file -> file.toString().endsWith(".sst"));
+        Path table = one(checkpoints, file -> file.toString().endsWith(".sst"));
         flip(table);
         String said = everythingSaidBy(catchThrowable(() -> nodes.start(VICTIM)));
         assertThat(said).contains("checkpoint file " + table + " has checksum");

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
@@ -50,7 +51,8 @@ class FirstLeadersTest {
                 int asMeant = 0;
                 for (int number = 1; number <= SHARDS; number++) {
                     ShardId shard = new ShardId("s" + number);
-                    JsonNode record = admin.createShard(shard, KvApplication.NAME, List.of(), 3);
+                    JsonNode record =
+                            admin.createShard(shard, KvApplication.NAME, List.of(), 3, SuiteEngine.consensus());
                     asMeant += leader(admin, shard).equals(firstMember(record)) ? 1 : 0;
                 }
                 assertThat(asMeant)

@@ -8,6 +8,7 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -39,7 +40,7 @@ class LogCheckTest {
             try (ClusterAdmin admin = nodes.admin();
                     QuorateClient client = nodes.client()) {
                 admin.init(1);
-                admin.createShard(SHARD, LogApplication.NAME, List.of(), 1);
+                admin.createShard(SHARD, LogApplication.NAME, List.of(), 1, SuiteEngine.consensus());
                 for (int i = 0; i < entries.size(); i++) {
                     Bytes command = LogCommand.append(entries.get(i)).encode();
                     Committed outcome = (Committed) client.shard(SHARD).appendAndWait(command);

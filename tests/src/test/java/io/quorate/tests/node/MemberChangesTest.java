@@ -7,6 +7,8 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.RaftOnly;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -41,7 +43,7 @@ class MemberChangesTest {
         }
         admin = nodes.admin();
         admin.init(3);
-        admin.createShard(SHARD, Ledger.NAME, List.of(), 3);
+        admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
     }
 
     @AfterEach
@@ -55,6 +57,7 @@ class MemberChangesTest {
     }
 
     @Test
+    @RaftOnly("closes the group through a Ratis client")
     void aVoterWithAProblemIsNoneOfTheMajorityThatMustRemain() throws IOException {
         admin.transferLeadership(SHARD, new NodeId("n1"));
         HostedShard sick = replica("n3");
@@ -109,7 +112,7 @@ class MemberChangesTest {
     @Test
     void anObserverThatDoesNotAnswerGetsNoVote() throws IOException {
         ShardId lone = new ShardId("lone");
-        admin.createShard(lone, Ledger.NAME, List.of(new NodeId("n1")), 1);
+        admin.createShard(lone, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
         admin.addPeer(lone, nodes.address("n2"), false);
         nodes.stop("n2");
 

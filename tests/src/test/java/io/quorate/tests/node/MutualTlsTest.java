@@ -10,6 +10,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -62,7 +63,7 @@ class MutualTlsTest {
         }
         try (ClusterAdmin admin = admin(own)) {
             admin.init(3);
-            admin.createShard(SHARD, "kv", List.of(), 3);
+            admin.createShard(SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
         }
     }
 

@@ -21,6 +21,7 @@ import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -87,8 +88,8 @@ class NodeLifeTest {
         try (ClusterAdmin admin = admin()) {
             admin.init(3);
             assertThat(admin.init(3)).as("init again").isNotNull();
-            admin.createShard(shard, "kv", List.of(), 3);
-            admin.createShard(shard, "kv", List.of(), 3);
+            admin.createShard(shard, "kv", List.of(), 3, SuiteEngine.consensus());
+            admin.createShard(shard, "kv", List.of(), 3, SuiteEngine.consensus());
             try (QuorateClient client = QuorateClient.create(
                     ClientConfig.of(addresses.values().toArray(String[]::new)).withTimeout(PATIENCE))) {
                 ShardClient kv = client.shard(shard);
@@ -115,7 +116,8 @@ class NodeLifeTest {
                 admin.transferLeadership(shard, new NodeId("n4"));
                 assertThat(admin.leader(shard).path("self").asText()).startsWith("n4.");
             }
-            assertThatThrownBy(() -> admin.createShard(new ShardId("odd"), "nonsense", List.of(), 3))
+            assertThatThrownBy(() ->
+                            admin.createShard(new ShardId("odd"), "nonsense", List.of(), 3, SuiteEngine.consensus()))
                     .isInstanceOfSatisfying(AdminException.class, e -> assertThat(e.getMessage())
                             .contains("nonsense", "kv"));
             assertThatThrownBy(() -> admin.removeShard(new ShardId("nothing")))

@@ -11,6 +11,7 @@ import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
@@ -55,7 +56,7 @@ class NodeRemovalTest {
         seeds = nodes.addresses();
         admin = admin(Nodes.PATIENCE);
         admin.init(3);
-        admin.createShard(SHARD, Ledger.NAME, List.of(), 3);
+        admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
     }
 
     @AfterEach
@@ -109,7 +110,9 @@ class NodeRemovalTest {
         }
         assertRefused("UNKNOWN_NODE", () -> admin.removeNode(new NodeId("n77")), "no node n77", "n1, n2, n3");
         assertRefused(
-                "UNKNOWN_NODE", () -> admin.createShard(new ShardId("s2"), Ledger.NAME, List.of(FOURTH), 1), "n4");
+                "UNKNOWN_NODE",
+                () -> admin.createShard(new ShardId("s2"), Ledger.NAME, List.of(FOURTH), 1, SuiteEngine.consensus()),
+                "n4");
     }
 
     @Test
@@ -184,7 +187,7 @@ class NodeRemovalTest {
     void whoeverIsRemovedIsNotNotedAsAMember() throws IOException {
         String address = nodes.start("n4");
         ShardId other = new ShardId("other");
-        admin.createShard(other, KvApplication.NAME, List.of(new NodeId("n1")), 1);
+        admin.createShard(other, KvApplication.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
         admin.addPeer(other, address, true);
         PeerId peer = nodes.node("n4").identity().peer();
         admin.removePeer(other, FOURTH);

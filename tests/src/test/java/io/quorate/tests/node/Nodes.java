@@ -15,6 +15,7 @@ import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.ship.ShippingConfig;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -110,7 +111,7 @@ final class Nodes implements AutoCloseable {
     HostedShard letIn(ClusterAdmin admin, ShardId shard, String name, Role role) throws IOException {
         String address = start(name);
         ShardId other = new ShardId("other");
-        admin.createShard(other, KvApplication.NAME, List.of(new NodeId("n1")), 1);
+        admin.createShard(other, KvApplication.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
         admin.addPeer(other, address, true); // makes it part of the cluster
         PeerId leader = PeerId.parse(admin.leader(shard).path("self").asText());
         HostedShard leading = replica(leader.node().value(), shard);

@@ -62,7 +62,7 @@ class PeerProgressTest {
                     ClusterAdmin another =
                             new ClusterAdmin(nodes.addresses(), Optional.empty(), Nodes.PATIENCE, toldAgain::add)) {
                 admin.init(1);
-                admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1);
+                admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, Partition.engine());
                 partition.isolate(nodes.node("n2").identity().peer().toString());
                 CompletableFuture<Void> added =
                         CompletableFuture.runAsync(() -> admin.addPeer(SHARD, nodes.address("n2"), true));
@@ -91,7 +91,7 @@ class PeerProgressTest {
             try (ClusterAdmin admin = nodes.admin();
                     ClusterAdmin hasty = new ClusterAdmin(nodes.addresses(), Optional.empty(), BRIEF, line -> {})) {
                 admin.init(1);
-                admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1);
+                admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, Partition.engine());
                 HostedShard leader =
                         nodes.node("n1").host().orElseThrow().find(SHARD).orElseThrow();
                 for (int i = 0; i < ENTRIES; i++) {

@@ -7,6 +7,7 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -51,7 +52,7 @@ abstract class PoisonedShard {
         }
         try (ClusterAdmin admin = nodes.admin()) {
             admin.init(3);
-            admin.createShard(SHARD, Ledger.NAME, List.of(), 3);
+            admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
         }
     }
 

@@ -7,6 +7,7 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.Partition;
+import io.quorate.tests.cluster.RaftOnly;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -59,7 +60,7 @@ class ReadinessTest {
         }
         try (ClusterAdmin admin = nodes.admin()) {
             admin.init(3);
-            admin.createShard(SHARD, Ledger.NAME, List.of(), 3);
+            admin.createShard(SHARD, Ledger.NAME, List.of(), 3, Partition.engine());
         }
         List.of("n1", "n2", "n3").forEach(this::awaitReady);
     }
@@ -138,6 +139,7 @@ class ReadinessTest {
     }
 
     @Test
+    @RaftOnly("holds Ratis' log thread")
     void aLogThatHangsWithoutAnyErrorIsNamedUntilItGoesOn() throws IOException {
         String slow = follower();
         String id = nodes.node(slow).node().identity().peer().toString();
@@ -193,6 +195,7 @@ class ReadinessTest {
     }
 
     @Test
+    @RaftOnly("closes the group through a Ratis client")
     void aDivisionThatWasClosedUnderItsReplicaIsDeadUntilItIsOpenedAgain() throws IOException {
         String dead = follower();
         Divisions.close(nodes.shard(dead, SHARD), nodes.address(dead));

@@ -7,6 +7,8 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.RaftOnly;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -50,6 +52,7 @@ class RebuiltNodeTest {
     }
 
     @Test
+    @RaftOnly("damages a segment of Ratis' log")
     void aDamagedNodeIsRefusedAndComesBackAsANewPeerOnAWipedDisk() throws IOException {
         try (Nodes nodes = new Nodes(directory, name -> new Ledger())) {
             for (String name : List.of("n1", "n2", "n3")) {
@@ -58,7 +61,7 @@ class RebuiltNodeTest {
             try (ClusterAdmin admin = nodes.admin();
                     QuorateClient client = nodes.client()) {
                 admin.init(3);
-                admin.createShard(SHARD, "kv", List.of(), 3);
+                admin.createShard(SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
                 Orders.putAll(client, KEYS);
                 Orders.assertEqualDigests(admin, 3);
                 PeerId before = nodes.node("n3").identity().peer();

@@ -7,6 +7,7 @@ import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -43,13 +44,13 @@ class RecreatedShardTest {
                     QuorateClient oldClient = nodes.client();
                     QuorateClient newClient = nodes.client()) {
                 admin.init(1);
-                admin.createShard(SHARD, KvApplication.NAME, List.of(), 1);
+                admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
                 KvClient then = KvClient.of(oldClient.shard(SHARD));
                 for (int i = 0; i < 3; i++) {
                     put(then, "former " + i);
                 }
                 admin.removeShard(SHARD);
-                admin.createShard(SHARD, KvApplication.NAME, List.of(), 1);
+                admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
                 KvClient now = KvClient.of(newClient.shard(SHARD));
                 for (int i = 0; i < 3; i++) {
                     put(now, "present " + i);

@@ -13,6 +13,7 @@ import io.quorate.statemachine.ship.ArchiveRestore.Until;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.MadeUpLog;
 import io.quorate.tests.cluster.Replicas;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -75,7 +76,7 @@ class RestoreTest {
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 ShardRestore first = restore(admin, archive, 55);
-                JsonNode reserved = first.reserve(SHARD, List.of(), 3);
+                JsonNode reserved = first.reserve(SHARD, List.of(), 3, SuiteEngine.consensus());
                 assertThatThrownBy(() -> first.load(reserved)).hasMessageContaining("out of order");
                 assertThat(nodes.node("n1").host().orElseThrow().find(SHARD)).isEmpty();
 
@@ -90,7 +91,7 @@ class RestoreTest {
                         .hasMessageContaining("it is not there");
                 ShardRestore again =
                         restore(admin, archive, "hollow", 75); // members fail at it, and are sent the whole one
-                again.load(again.reserve(SHARD, List.of(), 3));
+                again.load(again.reserve(SHARD, List.of(), 3, SuiteEngine.consensus()));
                 Restored done = again.open(reserved);
                 assertThat(done).isEqualTo(new Restored(new Lsn(75), new Lsn(76)));
                 assertThat(applied).as("nothing again, nor through consensus").containsEntry("n1", 75);
@@ -99,7 +100,7 @@ class RestoreTest {
                         .hasMessageContaining("has begun here already");
                 assertThatThrownBy(() -> again.open(reserved)).hasMessageContaining("is complete and takes writes");
                 ShardRestore byMembers = restore(admin, hollow, "archive", 20);
-                byMembers.load(byMembers.reserve(new ShardId("s2"), List.of(), 1));
+                byMembers.load(byMembers.reserve(new ShardId("s2"), List.of(), 1, SuiteEngine.consensus()));
                 assertServes(nodes);
             }
         }

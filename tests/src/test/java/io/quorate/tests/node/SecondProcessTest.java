@@ -11,6 +11,7 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
@@ -47,7 +48,7 @@ class SecondProcessTest {
         }
         try (ClusterAdmin admin = nodes.admin()) {
             admin.init(3);
-            admin.createShard(SHARD, KvApplication.NAME, List.of(), 3);
+            admin.createShard(SHARD, KvApplication.NAME, List.of(), 3, SuiteEngine.consensus());
         }
         append("before");
     }

@@ -9,6 +9,8 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.Replicas;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
@@ -80,7 +82,7 @@ class ShardRecordsTest {
                 admin.init(3);
                 createWhileOneIsDown(nodes, admin);
                 HostedShard third = joinsWhenItIsBack(nodes, admin);
-                Path group = directory.resolve("n3/raft/" + third.descriptor().groupId());
+                Path group = Replicas.directory(directory.resolve("n3"), third.descriptor());
                 assertThat(group).exists();
                 removeWhileOneIsDown(nodes, admin);
                 assertThat(group).exists();
@@ -102,7 +104,11 @@ class ShardRecordsTest {
                 nodes.stop("n3");
                 try (ClusterAdmin hasty = hasty(nodes)) {
                     assertThatThrownBy(() -> hasty.createShard(
-                                    SHARD, Ledger.NAME, List.of(new NodeId("n2"), new NodeId("n3")), 2))
+                                    SHARD,
+                                    Ledger.NAME,
+                                    List.of(new NodeId("n2"), new NodeId("n3")),
+                                    2,
+                                    SuiteEngine.consensus()))
                             .isInstanceOf(AdminException.class);
                 }
                 Awaitility.await("n2 has opened it").atMost(Nodes.PATIENCE).until(() -> done(admin)
@@ -134,13 +140,13 @@ class ShardRecordsTest {
             changeMetadataLeader(admin, "n1");
         }
         nodes.stop("n3");
-        admin.createShard(SHARD, Ledger.NAME, List.of(), 3);
+        admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
         Awaitility.await("a majority has founded it").atMost(Nodes.PATIENCE).until(() -> record(admin)
                 .filter(record -> record.path("state").asText().equals("ACTIVE"))
                 .isPresent());
         assertThat(done(admin)).as("n3 was asked and did not answer").containsExactly("n1", "n2");
         append(nodes, "without n3");
-        admin.createShard(SHARD, Ledger.NAME, List.of(), 3);
+        admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
         assertThat(done(admin)).as("asked again, it is the same shard").containsExactly("n1", "n2");
     }
 
@@ -169,7 +175,7 @@ class ShardRecordsTest {
         nodes.stop("n3");
         try (ClusterAdmin hasty = hasty(nodes)) {
             assertThatThrownBy(() -> hasty.removeShard(SHARD)).isInstanceOf(AdminException.class);
-            assertThatThrownBy(() -> hasty.createShard(SHARD, Ledger.NAME, List.of(), 3))
+            assertThatThrownBy(() -> hasty.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus()))
                     .as("its name is not free yet")
                     .isInstanceOf(AdminException.class)
                     .hasMessageContaining("being removed");
@@ -188,7 +194,7 @@ class ShardRecordsTest {
                 .isEmpty());
         assertThat(group).doesNotExist();
         assertThat(nodes.node("n3").host().orElseThrow().find(SHARD)).isEmpty();
-        admin.createShard(SHARD, Ledger.NAME, List.of(), 3);
+        admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
         assertThat(admin.leader(SHARD).path("generation").asLong())
                 .as("another life")
                 .isEqualTo(2);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.Replicas;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,16 +31,16 @@ class ShardRemovalTest {
             }
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
-                admin.createShard(SHARD, Ledger.NAME, List.of(), 3);
+                admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
                 HostedShard fourth = nodes.letIn(admin, SHARD, "n4");
-                Path group = directory.resolve("n4/raft/" + fourth.descriptor().groupId());
+                Path group = Replicas.directory(directory.resolve("n4"), fourth.descriptor());
                 assertThat(group).exists();
 
                 admin.removeShard(SHARD);
 
                 assertThat(nodes.node("n4").host().orElseThrow().find(SHARD)).isEmpty();
                 assertThat(group).doesNotExist();
-                admin.createShard(SHARD, Ledger.NAME, List.of(), 4);
+                admin.createShard(SHARD, Ledger.NAME, List.of(), 4, SuiteEngine.consensus());
                 assertThat(admin.leader(SHARD).path("generation").asLong()).isEqualTo(2);
                 admin.removeShard(SHARD);
                 admin.removeShard(SHARD);

@@ -10,6 +10,7 @@ import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -50,8 +51,8 @@ class SilentPrimaryTest {
     }
 
     private static void follow(ClusterAdmin primary, ClusterAdmin standby, String address, ShardId shard) {
-        primary.createShard(shard, KvApplication.NAME, List.of(), 1);
-        standby.createStandby(shard, KvApplication.NAME, List.of(), 1);
+        primary.createShard(shard, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
+        standby.createStandby(shard, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
         primary.changeSlot(shard, new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, address, true));
     }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -15,6 +16,7 @@ import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.EntryMark;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -134,6 +136,7 @@ class SkipEntryTest extends PoisonedShard {
             assertThat(skipsKnownTo(nodes.node("n4"), group)).isEmpty();
             JsonNode leader = admin.leader(SHARD);
             ObjectNode untold = JsonNodeFactory.instance.objectNode().put("shard", SHARD.value());
+            DescriptorJson.putConsensus(untold, SuiteEngine.consensus());
             untold.set("peer", leader.path("peers").get(0));
             assertThatThrownBy(() -> raw.call(leader.path("address").asText(), "peer.put", untold, Nodes.PATIENCE))
                     .isInstanceOf(AdminException.class)

@@ -8,6 +8,7 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -90,7 +91,7 @@ class SkipWithoutTest extends PoisonedShard {
         poisoned.addAll(List.of("n1", "n4"));
         try (ClusterAdmin admin = nodes.admin();
                 QuorateClient client = nodes.client()) {
-            admin.createShard(pair, Ledger.NAME, List.of(new NodeId("n1")), 1);
+            admin.createShard(pair, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
             admin.addPeer(pair, nodes.start("n4"), true);
             Lsn poison = commit(client.shard(pair), "good").next();
             client.shard(pair).append(Bytes.utf8("poison 1"));

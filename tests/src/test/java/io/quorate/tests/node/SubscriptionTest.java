@@ -18,6 +18,7 @@ import io.quorate.statemachine.subscribe.KvSource;
 import io.quorate.statemachine.subscribe.Subscriber;
 import io.quorate.statemachine.subscribe.Subscription;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -58,7 +59,7 @@ class SubscriptionTest {
             nodes.start("n1");
             admin = nodes.admin();
             admin.init(1);
-            admin.createShard(SHARD, KvApplication.NAME, List.of(), 1);
+            admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
             admin.changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, SLOT));
             client = nodes.client();
             kv = KvClient.of(client.shard(SHARD));
@@ -303,7 +304,7 @@ class SubscriptionTest {
                     .hasMessageContaining("s1");
             await().atMost(Nodes.PATIENCE).until(() -> sendersOfTheRemoved() == 0 && !Files.exists(kept));
 
-            a.admin.createShard(SHARD, KvApplication.NAME, List.of(), 1);
+            a.admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
             List.of("1", "2", "3").forEach(value -> a.put("present", value));
 
             assertThat(a.admin.slots(SHARD).path("slots")).isEmpty();

@@ -12,6 +12,7 @@ import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.tests.cluster.VersionedCounter;
 import io.quorate.tests.cluster.VersionedCounter.Build;
 import io.quorate.topology.Consensus;
@@ -66,7 +67,7 @@ class UpgradeTest {
             }
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(2);
-                admin.createShard(shard, VersionedCounter.NAME, List.of(), 2);
+                admin.createShard(shard, VersionedCounter.NAME, List.of(), 2, SuiteEngine.consensus());
                 assertThat(applyVersion(admin, shard)).isEqualTo(1);
                 append(nodes, shard);
                 JsonNode dry = admin.upgradeShard(shard, OptionalInt.of(2), true);
@@ -95,7 +96,7 @@ class UpgradeTest {
                 append(nodes, shard);
 
                 ShardId late = new ShardId("late");
-                admin.createShard(late, VersionedCounter.NAME, List.of(), 2);
+                admin.createShard(late, VersionedCounter.NAME, List.of(), 2, SuiteEngine.consensus());
                 Awaitility.await("the new shard at the newest version")
                         .atMost(Nodes.PATIENCE)
                         .until(() -> {
@@ -125,7 +126,11 @@ class UpgradeTest {
                 admin.init(3);
                 nodes.stop("n3");
                 admin.createShard(
-                        shard, VersionedCounter.NAME, List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")), 3);
+                        shard,
+                        VersionedCounter.NAME,
+                        List.of(new NodeId("n1"), new NodeId("n2"), new NodeId("n3")),
+                        3,
+                        SuiteEngine.consensus());
                 assertThat(applyVersion(admin, shard)).isEqualTo(2);
             }
         }

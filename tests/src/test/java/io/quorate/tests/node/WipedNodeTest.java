@@ -10,6 +10,7 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.io.DurableFiles;
@@ -51,7 +52,7 @@ class WipedNodeTest {
             }
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
-                admin.createShard(SHARD, KvApplication.NAME, List.of(), 3);
+                admin.createShard(SHARD, KvApplication.NAME, List.of(), 3, SuiteEngine.consensus());
                 try (QuorateClient client = nodes.client()) {
                     Bytes put = KvCommand.put(Bytes.utf8("key"), Bytes.utf8("value"))
                             .encode();

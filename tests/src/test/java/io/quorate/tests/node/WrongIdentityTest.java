@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
@@ -49,7 +50,7 @@ class WrongIdentityTest {
         nodes.start("n2");
         admin = nodes.admin();
         cluster = admin.init(1);
-        admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1);
+        admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
     }
 
     @AfterEach

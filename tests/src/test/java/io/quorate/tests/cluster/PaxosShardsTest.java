@@ -1,0 +1,31 @@
+package io.quorate.tests.cluster;
+
+import org.junit.jupiter.api.Nested;
+
+/** A selection of the cluster tests on Paxos shards. With {@code -Dconsensus=paxos}, all of them run on Paxos. */
+@OnPaxos
+class PaxosShardsTest {
+    @Nested
+    class Sessions extends SessionTest {}
+
+    @Nested
+    class Reads extends ConsistencyTest {}
+
+    @Nested
+    class Slots extends SlotTest {}
+
+    @Nested
+    class Standbys extends StandbyTest {}
+
+    @Nested
+    class Checkpoints extends SnapshotInstallTest {}
+
+    @Nested
+    class Transfers extends TransferTest {}
+
+    @Nested
+    class PoisonEntries extends PoisonEntryTest {}
+
+    @Nested
+    class Removals extends RemovalTest {}
+}
