@@ -3,6 +3,7 @@ package io.quorate.paxos.engine;
 import io.quorate.paxos.core.Action;
 import io.quorate.paxos.core.Prefix;
 import io.quorate.paxos.engine.CheckpointSender.Described;
+import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
@@ -18,6 +19,10 @@ import org.slf4j.LoggerFactory;
 final class CheckpointCatchUp {
     private static final Logger log = LoggerFactory.getLogger(CheckpointCatchUp.class);
     private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(15);
+    private static final int REPORTED_FAILURES = 3;
+
+    /** The failed attempts to get a checkpoint that covers one index, with the source and the cause of the last. */
+    private record Failures(long neededIndex, int count, PeerId from, String cause) {}
 
     private final String name;
     private final UUID group;
@@ -28,6 +33,7 @@ final class CheckpointCatchUp {
     private StateCheckpoint received;
 
     private volatile String lastFailure = "";
+    private volatile Optional<Failures> failures = Optional.empty();
 
     CheckpointCatchUp(String name, UUID group, EngineParts engine, ReplicaRunner runner) {
         this.name = name;
@@ -42,7 +48,7 @@ final class CheckpointCatchUp {
                 .orElse(0L);
     }
 
-    void fetch(Action.FetchCheckpoint fetch) {
+    void fetch(Action.FetchCheckpoint fetch, GroupListener listener) {
         CheckpointDownload started = new CheckpointDownload(
                 group,
                 request -> engine.network().call(fetch.from(), request, CHUNK_TIMEOUT),
@@ -50,17 +56,42 @@ final class CheckpointCatchUp {
         download = started;
         engine.threads().downloads().execute(() -> {
             try {
-                arrived(started.run(fetch.minIndex()));
+                arrived(verified(started.run(fetch.minIndex()), listener));
             } catch (IOException | RuntimeException e) {
                 String failure = String.valueOf(e.getMessage());
                 if (!failure.equals(lastFailure)) {
                     log.info("[{}] cannot fetch a checkpoint from {}: {}", name, fetch.from(), failure);
                 }
                 lastFailure = failure;
+                failed(fetch, failure);
                 download = null;
                 runner.post((replica, now) -> replica.checkpointFailed(now));
             }
         });
+    }
+
+    private Described verified(Described described, GroupListener listener) throws IOException {
+        try {
+            listener.verify(described.checkpoint());
+            return described;
+        } catch (IOException | RuntimeException e) {
+            delete(described.checkpoint().directory());
+            throw e;
+        }
+    }
+
+    private void failed(Action.FetchCheckpoint fetch, String cause) {
+        int count = failures.filter(earlier -> earlier.neededIndex() == fetch.minIndex())
+                .map(Failures::count)
+                .orElse(0);
+        failures = Optional.of(new Failures(fetch.minIndex(), count + 1, fetch.from(), cause));
+    }
+
+    /** Describes a transfer that keeps failing, until the replica has got the entries in one way or another. */
+    Optional<String> problem(long committed) {
+        return failures.filter(last -> last.count() >= REPORTED_FAILURES && committed < last.neededIndex())
+                .map(last -> "checkpoint transfer from " + last.from() + " failed " + last.count()
+                        + " times in a row and is retried: " + last.cause());
     }
 
     private void arrived(Described described) {

@@ -239,7 +239,7 @@ final class ReplicaRunner {
             leadership.deposed();
             proposals.failAfter(deposed.committed(), RejectReason.NOT_LEADER, "the leader's epoch has ended");
         } else if (action instanceof Action.FetchCheckpoint fetch) {
-            catchUp.fetch(fetch);
+            catchUp.fetch(fetch, listener);
         } else if (action instanceof Action.InstallCheckpoint) {
             proposals.failAfter(-1, RejectReason.NOT_LEADER, "the former leader has fallen behind");
             catchUp.install(applyQueue, listener);
@@ -341,7 +341,7 @@ final class ReplicaRunner {
     }
 
     Optional<String> problem() {
-        return problem;
+        return problem.or(() -> catchUp.problem(progress.committed()));
     }
 
     long receivedBytes() {

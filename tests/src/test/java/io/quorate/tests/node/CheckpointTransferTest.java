@@ -9,6 +9,7 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.tests.cluster.Replicas;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class CheckpointTransferTest {
     private static final ShardId SHARD = new ShardId("s");
+    private static final Bytes FILLER = Bytes.wrap(new byte[512 << 10]);
 
     private final List<Integer> ports = FreePorts.pick(2);
     private final String first = "127.0.0.1:" + ports.get(0);
@@ -45,6 +48,12 @@ class CheckpointTransferTest {
         admin.createShard(SHARD, "kv", List.of(), 1, SuiteEngine.consensus());
         try (QuorateClient client = QuorateClient.of(first)) {
             KvClient.of(client.shard(SHARD)).put(Bytes.utf8("k"), Bytes.utf8("v"));
+            if (!SuiteEngine.isRaft()) {
+                // Raft sends every new peer a checkpoint. Other engines do so only after they have compacted their log.
+                for (long sent = 0; sent < RatisSettings.lan().keptBytes() * 9 / 8; sent += FILLER.length()) {
+                    KvClient.of(client.shard(SHARD)).put(Bytes.utf8("filler"), FILLER);
+                }
+            }
         }
         admin.checkpoint(SHARD);
     }
@@ -89,15 +98,21 @@ class CheckpointTransferTest {
             Path aside = Files.move(file, directory.resolve("aside"));
 
             CompletableFuture<?> added = CompletableFuture.runAsync(() -> admin.addPeer(SHARD, second, true));
+            // A Raft leader pushes the checkpoint and a Paxos replica pulls it. The side that does so reports the
+            // failure.
+            QuorateNode active = SuiteEngine.isRaft() ? n1 : n2;
+            String other = SuiteEngine.isRaft()
+                    ? "to " + n2.identity().peer()
+                    : "from " + n1.identity().peer();
             String problem = await().atMost(Nodes.PATIENCE)
-                    .until(() -> replica(n1).status().health(), Optional::isPresent)
+                    .ignoreException(NoSuchElementException.class)
+                    .until(() -> replica(active).status().health(), Optional::isPresent)
                     .orElseThrow();
-            assertThat(problem)
-                    .contains("checkpoint transfer to " + n2.identity().peer(), file.getFileName() + "");
+            assertThat(problem).contains("checkpoint transfer " + other, file.getFileName() + "");
 
             Files.move(aside, file);
             added.join();
-            assertThat(replica(n1).status().health()).isEmpty();
+            assertThat(replica(active).status().health()).isEmpty();
             assertThat(replica(n1).status().peers()).hasSize(2);
         }
     }

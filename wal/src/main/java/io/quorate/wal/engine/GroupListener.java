@@ -35,6 +35,14 @@ public interface GroupListener extends Closeable {
     Optional<StateCheckpoint> newestCheckpoint() throws IOException;
 
     /**
+     * Reads another member's checkpoint without installing it, which may take long. An engine calls this before it commits itself to
+     * {@link #install}, so that damage on the sender's disk does not spread.
+     *
+     * @throws IOException if the checkpoint is incomplete or damaged; the message names the file
+     */
+    default void verify(StateCheckpoint received) throws IOException {}
+
+    /**
      * Replaces the state by another member's checkpoint, which is ahead of all that was delivered. The directory must be synced and below
      * the engine's own; this call moves it away. When the call returns, a restart begins at this checkpoint.
      *

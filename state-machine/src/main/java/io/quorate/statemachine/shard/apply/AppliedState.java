@@ -10,11 +10,13 @@ import io.quorate.statemachine.replica.SkippedEntryAppliedException;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
@@ -113,6 +115,18 @@ public final class AppliedState {
 
     public CheckpointStorage checkpoints() {
         return checkpoints;
+    }
+
+    /** Opens a checkpoint in a scratch directory next to it, which is how a store finds damage. Any thread may call this. */
+    void verify(Path checkpoint) throws IOException {
+        Path scratch = checkpoint.resolveSibling(checkpoint.getFileName() + ".trial");
+        try {
+            stores.open(scratch, Optional.of(checkpoint)).close();
+        } catch (StateStoreException e) {
+            throw new IOException(e.getMessage(), e);
+        } finally {
+            DurableFiles.deleteTree(scratch);
+        }
     }
 
     SlotJournal journal() {

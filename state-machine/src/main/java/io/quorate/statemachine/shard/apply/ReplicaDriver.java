@@ -216,6 +216,11 @@ public final class ReplicaDriver implements GroupListener {
     }
 
     @Override
+    public void verify(StateCheckpoint received) throws IOException {
+        state.verify(received.directory());
+    }
+
+    @Override
     public boolean install(StateCheckpoint received) throws IOException {
         flush();
         beginInstall(() -> {});
