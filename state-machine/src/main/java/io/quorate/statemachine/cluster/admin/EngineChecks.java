@@ -78,7 +78,7 @@ public final class EngineChecks {
             if (e.error().equals(UNKNOWN_OPERATION)) {
                 throw tooOld(node, shard, e);
             }
-            String verb = e.error().equals("REFUSED") ? " cannot run" : " did not confirm that it can run";
+            String verb = e.error().equals("REFUSED") ? " cannot run" : " does not answer whether it can run";
             throw new AdminException(e.error(), node + verb + describe(shard) + ": " + e.getMessage(), e);
         }
     }
