@@ -53,7 +53,9 @@ final class PaxosMembership implements Membership {
         if (runner == null) {
             return CompletableFuture.failedFuture(notRunning());
         }
-        long millis = Math.min(TimeUnit.MILLISECONDS.convert(timeout), MAX_TIMEOUT_MILLIS);
+        // A transfer pauses all writes, so a silent target must not hold it for the caller's whole timeout.
+        long limit = change instanceof Change.Transfer ? runner.stallTimeoutMillis() : MAX_TIMEOUT_MILLIS;
+        long millis = Math.min(TimeUnit.MILLISECONDS.convert(timeout), limit);
         CompletableFuture<Void> answer = new CompletableFuture<>();
         runner.post(
                 (replica, now) -> replica.change(now, runner.requests().addChange(answer), change, millis),

@@ -344,6 +344,10 @@ final class ReplicaRunner {
         return problem.or(() -> catchUp.problem(progress.committed()));
     }
 
+    long stallTimeoutMillis() {
+        return settings.stallTimeoutMillis();
+    }
+
     long receivedBytes() {
         return catchUp.receivedBytes();
     }
