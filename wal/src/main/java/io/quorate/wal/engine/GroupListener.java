@@ -47,6 +47,7 @@ public interface GroupListener extends Closeable {
      * the engine's own; this call moves it away. When the call returns, a restart begins at this checkpoint.
      *
      * @return false if the replica is halted nevertheless
+     * @throws IOException if it was not installed; the directory is moved back then, and the replica may be halted
      */
     boolean install(StateCheckpoint received) throws IOException;
 

@@ -152,9 +152,21 @@ public final class CheckpointStorage {
 
     /** Moves a received checkpoint, whose files are durable, in among the others. */
     void adopt(StateCheckpoint received) throws IOException {
-        Path target = directory.resolve(nameOf(received.epoch(), received.index()));
         DurableFiles.createDirectories(directory);
-        DurableFiles.move(received.directory(), target);
+        DurableFiles.move(received.directory(), placeOf(received));
+        reload();
+    }
+
+    /** Undoes {@link #adopt}, however far that came. */
+    void giveBack(StateCheckpoint received) throws IOException {
+        if (Files.notExists(received.directory()) && Files.exists(placeOf(received))) {
+            DurableFiles.move(placeOf(received), received.directory());
+        }
+        reload();
+    }
+
+    private Path placeOf(StateCheckpoint checkpoint) {
+        return directory.resolve(nameOf(checkpoint.epoch(), checkpoint.index()));
     }
 
     /** Deletes all but the newest two and those that are being sent. */

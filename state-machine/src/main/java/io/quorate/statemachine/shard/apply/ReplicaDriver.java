@@ -223,16 +223,41 @@ public final class ReplicaDriver implements GroupListener {
     @Override
     public boolean install(StateCheckpoint received) throws IOException {
         flush();
+        Position before = state.position();
+        boolean wasRunning = running;
         beginInstall(() -> {});
         try {
             state.checkpoints().adopt(received);
-            state.checkpoints().reload();
-        } catch (IOException e) {
-            running = true;
+        } catch (IOException | RuntimeException e) {
+            giveBack(received, e);
+            running = wasRunning;
             throw e;
         }
-        finishInstall(() -> {});
+        try {
+            finishInstall(() -> {});
+        } catch (IOException | RuntimeException e) {
+            giveBack(received, e);
+            haltWithoutState(before, e);
+            throw e;
+        }
         return !health.isParked();
+    }
+
+    /** A checkpoint that was not installed must not justify a compaction, and a restart must not begin at it. */
+    private void giveBack(StateCheckpoint received, Exception failure) {
+        try {
+            state.checkpoints().giveBack(received);
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** The old state is closed and the received one did not open. Another checkpoint or a restart mends that. */
+    private void haltWithoutState(Position at, Exception cause) {
+        state.reader().refuseBecause(Optional.of("a received checkpoint cannot be opened: " + cause));
+        health.park(at.lsn(), at.index() + 1, cause);
+        log.error("[{}] halted: a received checkpoint cannot be opened", name, cause);
+        events.parked();
     }
 
     /** Waits for a checkpoint that is being written, allows no further one, and runs an action. */

@@ -1,0 +1,161 @@
+package io.quorate.statemachine.shard.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.raft.TestEntries;
+import io.quorate.statemachine.replica.EntryVerdicts;
+import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.shard.batch.PendingBatch;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.topology.Generation;
+import io.quorate.wal.engine.ChosenEntry;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.ReadUnavailableException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Installs checkpoints as an engine other than Raft does. */
+class ReplicaDriverTest {
+    @TempDir
+    Path directory;
+
+    private final RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.local());
+    private final List<String> events = new ArrayList<>();
+    private ReplicaDriver replica;
+
+    /** Another member's checkpoint of the entries 0 to 2. */
+    private StateCheckpoint received;
+
+    private static final class Sink implements Application {
+        @Override
+        public String name() {
+            return "sink";
+        }
+
+        @Override
+        public ApplyResult apply(LogEntry entry, StateTransaction transaction) {
+            return ApplyResult.OK;
+        }
+
+        @Override
+        public Bytes query(Bytes query, StateView view) {
+            return Bytes.EMPTY;
+        }
+    }
+
+    private final class Recorder implements GroupEvents {
+        @Override
+        public void committed(PendingBatch batch, List<AppendOutcome> outcomes, long term, long index) {
+            events.add("committed");
+        }
+
+        @Override
+        public void leaderReady() {
+            events.add("ready");
+        }
+
+        @Override
+        public void leaderLost() {
+            events.add("lost");
+        }
+
+        @Override
+        public void parked() {
+            events.add("halted");
+        }
+
+        @Override
+        public void healed() {
+            events.add("healed");
+        }
+    }
+
+    private ReplicaDriver open(String name) throws IOException {
+        AppliedState state = new AppliedState(
+                TestEntries.SHARD,
+                new Sink(),
+                stores,
+                directory.resolve(name + "-live"),
+                EntryVerdicts.NONE,
+                SlotJournal.NONE);
+        state.checkpoints().locate(directory.resolve(name));
+        ReplicaDriver driver = new ReplicaDriver(state, new ReplicaHealth(), KeptLog.nothing());
+        driver.listen(new Recorder());
+        driver.restore(-1);
+        return driver;
+    }
+
+    private static ChosenEntry entry(long index) {
+        return new ChosenEntry(1, index, TestEntries.batch(Generation.FIRST, 10).encode());
+    }
+
+    @BeforeEach
+    void receiveACheckpoint() throws IOException {
+        try (ReplicaDriver other = open("other")) {
+            for (long index = 0; index <= 2; index++) {
+                other.apply(entry(index), false);
+            }
+            other.checkpoint();
+            received = other.newestCheckpoint().orElseThrow();
+        }
+        replica = open("replica");
+    }
+
+    @AfterEach
+    void close() {
+        replica.close();
+        stores.close();
+    }
+
+    /** The checkpoint under an index that it does not hold, which is noticed only after the old state is closed. */
+    private void failToInstall() {
+        assertThatIOException()
+                .isThrownBy(() -> replica.install(new StateCheckpoint(1, 7, received.directory())))
+                .withMessageContaining("holds the state at index 2");
+    }
+
+    @Test
+    void aRestartBeginsAtAnInstalledCheckpoint() throws IOException {
+        assertThat(replica.install(received)).isTrue();
+        assertThat(replica.apply(entry(3), false)).isTrue();
+        assertThat(replica.state().appliedLsn().value()).isEqualTo(4);
+        replica.close();
+        replica = open("replica");
+        assertThat(replica.state().appliedIndex().value()).isEqualTo(2);
+    }
+
+    @Test
+    void aCheckpointThatDoesNotOpenHaltsTheReplicaUntilAnotherIsInstalled() throws IOException {
+        failToInstall();
+        assertThat(replica.apply(entry(3), false)).isFalse();
+        assertThatThrownBy(replica.state().reader()::digest).isInstanceOf(ReadUnavailableException.class);
+        assertThat(replica.install(received)).isTrue();
+        assertThat(replica.apply(entry(3), false)).isTrue();
+        assertThat(events).containsExactly("halted", "healed");
+    }
+
+    @Test
+    void aCheckpointThatDoesNotOpenIsUsedNeitherForCompactionNorByARestart() throws IOException {
+        failToInstall();
+        assertThat(replica.compactableUpTo(7)).isEqualTo(-1);
+        replica.close();
+        replica = open("replica");
+        assertThat(replica.state().appliedIndex().value()).isEqualTo(-1);
+    }
+}
