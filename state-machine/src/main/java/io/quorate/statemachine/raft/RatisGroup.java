@@ -153,9 +153,13 @@ final class RatisGroup implements ConsensusGroup {
     }
 
     @Override
+    public long receivedBytes() {
+        return machine.durability().map(log -> log.install().receivedBytes()).orElse(0L);
+    }
+
+    /** This takes the read lock of Ratis' log. */
+    @Override
     public LogProgress progress() {
-        long received =
-                machine.durability().map(log -> log.install().receivedBytes()).orElse(0L);
         try {
             return view.open()
                     .map(RaftServer.Division::getRaftLog)
@@ -164,7 +168,7 @@ final class RatisGroup implements ConsensusGroup {
                             log.getNextIndex() - 1,
                             log.getFlushIndex(),
                             log.getLastCommittedIndex(),
-                            received))
+                            receivedBytes()))
                     .orElse(LogProgress.NONE);
         } catch (IllegalStateException closing) {
             return LogProgress.NONE;
@@ -219,12 +223,12 @@ final class RatisGroup implements ConsensusGroup {
             return;
         }
         Throwable failure = answer.getException();
+        if (failure instanceof LeaderSteppingDownException) {
+            membership.refusedAsSteppingDown(); // first: a transfer that waits for this proposal begins when it ends
+        }
         proposal.failed(
                 failure instanceof ResourceUnavailableException ? RejectReason.QUEUE_FULL : RejectReason.NOT_LEADER,
                 failure == null ? "not applied here" : failure.getMessage());
-        if (failure instanceof LeaderSteppingDownException) {
-            membership.refusedAsSteppingDown();
-        }
     }
 
     @Override

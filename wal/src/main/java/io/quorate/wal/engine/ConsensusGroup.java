@@ -53,6 +53,11 @@ public interface ConsensusGroup {
         return progress().committed();
     }
 
+    /** Returns {@link LogProgress#receivedBytes}, for display. It must not wait for a log whose disk hangs. */
+    default long receivedBytes() {
+        return progress().receivedBytes();
+    }
+
     /** Returns what is wrong with this replica's log, in words for an operator. */
     default Optional<String> problem() {
         return Optional.empty();

@@ -303,7 +303,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
                 new Lsn(state.appliedLsn().value()),
                 state.appliedIndex().value(),
                 group.announcedCommit(),
-                group.progress().receivedBytes(),
+                group.receivedBytes(),
                 peers,
                 state.facts().versions(),
                 problem(peers));
