@@ -170,6 +170,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         boolean creating = host.file(group).state() == ShardFile.State.CREATING;
         FirstState first = host.firstState(group);
         if (holds(group)) {
+            groups.remove(group); // if an earlier attempt could not close it: the scan would cut a log that is in use
             directory.scan(group);
         } else if (first.fingerprint().isPresent()) {
             RaftLogScanner.format(first.directory(), FirstState.TERM);
@@ -191,7 +192,11 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         try {
             directory.sync(group);
         } catch (IOException e) {
-            groups.remove(group);
+            try {
+                groups.remove(group);
+            } catch (IOException stillOpen) {
+                e.addSuppressed(stillOpen);
+            }
             throw e;
         }
     }

@@ -23,7 +23,6 @@ final class RatisGroups {
     private final LocalCalls calls;
 
     RatisGroups(Supplier<RaftServer> server, LocalCalls calls) {
-
         this.server = server;
         this.calls = calls;
     }
@@ -35,7 +34,6 @@ final class RatisGroups {
      * @param format true if there is nothing of it on disk
      */
     void add(ShardDescriptor shard, boolean founds, boolean format) throws IOException {
-
         RaftGroupId group = RaftGroupId.valueOf(shard.groupId());
         RaftGroup members = founds
                 ? RaftGroup.valueOf(
@@ -52,6 +50,16 @@ final class RatisGroups {
      * @throws IOException also if that does not end within {@link ClosingGroups#PATIENCE}: the group is still there then
      */
     void remove(UUID group) throws IOException {
+        try {
+            closeAndForget(group);
+        } catch (IOException e) {
+            if (isOpen(group)) { // otherwise another thread has removed it meanwhile
+                throw e;
+            }
+        }
+    }
+
+    private void closeAndForget(UUID group) throws IOException {
         if (isOpen(group)) {
             RaftServer.Division division = server.get().getDivision(RaftGroupId.valueOf(group));
             // not by the request below: it forgets the group, whose directory is in use until it is closed

@@ -102,8 +102,12 @@ final class Engines {
                 if (!(engine instanceof PortEngine)) {
                     engine.close();
                 }
-            } catch (IOException e) {
-                failure = e;
+            } catch (IOException | RuntimeException e) {
+                if (failure == null) {
+                    failure = e instanceof IOException io ? io : new IOException("an engine cannot be closed: " + e, e);
+                } else {
+                    failure.addSuppressed(e);
+                }
             }
         }
         if (failure != null) {

@@ -144,7 +144,7 @@ final class HostDirectory {
     ShardFile delete(ShardFile file, ConsensusEngine engine) throws IOException {
         UUID group = file.descriptor().groupId();
         engine.delete(group);
-        if (Files.exists(checkpoints(group))) {
+        if (Files.exists(checkpoints(group).getParent())) { // also if an earlier attempt deleted, but did not sync
             DurableFiles.deleteTree(checkpoints(group));
             DurableFiles.syncDirectory(checkpoints(group).getParent());
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.shard.lifecycle.ShardFile.State;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
@@ -38,6 +39,13 @@ class ShardFileTest {
             List.of(
                     new Peer(new PeerId(new NodeId("n1"), new Incarnation(7)), "127.0.0.1:1", Role.VOTER),
                     new Peer(new PeerId(new NodeId("n2"), new Incarnation(-7)), "127.0.0.1:2", Role.OBSERVER)));
+
+    private static final String HEAD = "{\"state\":\"OPEN\",\"cluster\":\"00000000-0000-0001-0000-000000000002\","
+            + "\"shard\":\"orders\",\"generation\":3,\"application\":\"kv\",\"applyVersion\":2,\"standby\":false,"
+            + "\"founds\":true,";
+    private static final String PEERS =
+            "\"peers\":[{\"id\":\"n1.0000000000000007\",\"address\":\"127.0.0.1:1\",\"role\":\"VOTER\"},"
+                    + "{\"id\":\"n2.fffffffffffffff9\",\"address\":\"127.0.0.1:2\",\"role\":\"OBSERVER\"}]}\n";
 
     @TempDir
     Path directory;
@@ -72,6 +80,38 @@ class ShardFileTest {
                 remembering.write(directory);
                 assertThat(read()).containsExactly(remembering);
             }
+        }
+    }
+
+    /** Released builds read exactly this. */
+    @Test
+    void aRaftShardIsWrittenAsVersion1() throws IOException {
+        assertThat(new String(written(), StandardCharsets.UTF_8))
+                .isEqualTo("QUORATE-SHARD 1 9f4d29ba\n" + HEAD
+                        + "\"memory\":{\"term\":9,\"votedFor\":\"n1.0000000000000007\",\"lastTerm\":8,\"lastIndex\":17},"
+                        + PEERS);
+    }
+
+    @Test
+    void aShardOfAnotherEngineIsWrittenAsVersion2WithItsOptionsInOrder() throws IOException {
+        Consensus paxos = Consensus.of("paxos").with("write-quorum", "2").with("read-quorum", "4");
+        ShardFile file = new ShardFile(DESCRIPTOR.withConsensus(paxos), State.OPEN, true, Optional.empty());
+        file.write(directory);
+        assertThat(path())
+                .content(StandardCharsets.UTF_8)
+                .isEqualTo("QUORATE-SHARD 2 1b2b65af\n" + HEAD
+                        + "\"consensus\":{\"engine\":\"paxos\",\"options\":{\"read-quorum\":\"4\",\"write-quorum\":\"2\"}},"
+                        + PEERS);
+        assertThat(read()).containsExactly(file);
+    }
+
+    @Test
+    void anEngineWithoutOptionsIsReadInEveryState() throws IOException {
+        for (State state : State.values()) {
+            ShardFile file =
+                    new ShardFile(DESCRIPTOR.withConsensus(Consensus.of("paxos")), state, false, Optional.empty());
+            file.write(directory);
+            assertThat(read()).containsExactly(file);
         }
     }
 
