@@ -53,14 +53,20 @@ public final class GrpcWiring {
 
     /** Serves one service alone at an address; for a node that has no Ratis server yet. */
     public static Server serve(String address, Optional<TlsFiles> tls, BindableService service) throws IOException {
-        int colon = address.lastIndexOf(':');
-        InetSocketAddress socket =
-                new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        InetSocketAddress given = listenAddress(address);
+        InetSocketAddress socket = new InetSocketAddress(given.getHostString(), given.getPort());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(socket).addService(service);
         if (tls.isPresent()) {
             builder.sslContext(ofServer(tls.get()));
         }
         return builder.build().start();
+    }
+
+    /** Splits {@code host:port} without resolving it. {@link NodeAddress} would refuse some names at which a node can listen. */
+    static InetSocketAddress listenAddress(String address) {
+        int colon = address.lastIndexOf(':');
+        return InetSocketAddress.createUnresolved(
+                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 
     /** Nothing older than TLS 1.3 is spoken: all that connect are of our time. */

@@ -27,6 +27,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -131,10 +132,9 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private RaftServer build(Parameters parameters) throws IOException {
         RatisGlobals.initialize();
         RaftProperties properties = config.raft().toProperties(directory.root());
-        int colon = config.address().lastIndexOf(':');
-        GrpcConfigKeys.Server.setHost(properties, config.address().substring(0, colon));
-        GrpcConfigKeys.Server.setPort(
-                properties, Integer.parseInt(config.address().substring(colon + 1)));
+        InetSocketAddress address = GrpcWiring.listenAddress(config.address());
+        GrpcConfigKeys.Server.setHost(properties, address.getHostString());
+        GrpcConfigKeys.Server.setPort(properties, address.getPort());
         return RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().toString()))
                 .setOption(RaftStorage.StartupOption.RECOVER)

@@ -67,12 +67,6 @@ public final class RaftView implements GroupView {
         }
     }
 
-    /** True unless the group is closed, or is being closed, which may take for ever where the application hangs. */
-    boolean staysOpen() {
-        return open().filter(division -> !division.getInfo().getLifeCycleState().isClosingOrClosed())
-                .isPresent();
-    }
-
     /** @throws GroupClosedException if it is closed or removed */
     public RaftServer.Division division() {
         return open().orElseThrow(() -> new GroupClosedException(group.toString()));

@@ -72,7 +72,7 @@ public final class CheckpointStorage {
     }
 
     /** Returns the newest checkpoint as of the last {@link #reload}. */
-    public Optional<StateCheckpoint> latest() {
+    Optional<StateCheckpoint> latest() {
         return latest;
     }
 

@@ -188,11 +188,6 @@ public final class SlotSegments {
         return open.map(span -> span.entries().last());
     }
 
-    /** The first entry. */
-    Optional<Lsn> first() {
-        return open.map(span -> span.entries().first());
-    }
-
     /**
      * Makes a span durable.
      *
