@@ -10,6 +10,7 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -54,6 +55,13 @@ class ArchitectureTest {
                         || owner.equals(Math.class.getName()) && method.equals("random")
                         || owner.equals(System.class.getName()) && method.equals("identityHashCode")
                         || owner.equals(Collections.class.getName()) && method.equals("shuffle");
+            });
+
+    private static final DescribedPredicate<JavaAccess<?>> OPENS_A_MEMBER_OR_READS_A_THREAD_NAME =
+            DescribedPredicate.describe("opens a private member or reads the name of a thread", access -> {
+                String member = access.getTarget().getName();
+                return member.matches("setAccessible|trySetAccessible|privateLookupIn")
+                        || member.equals("getName") && access.getTargetOwner().isAssignableTo(Thread.class);
             });
 
     @ArchTest
@@ -160,12 +168,33 @@ class ArchitectureTest {
             .resideInAnyPackage("org.apache.ratis..", "org.rocksdb..", "io.grpc..");
 
     @ArchTest
-    static final ArchRule administrationAndShippingUseNothingOfRatisButItsShadedGrpc = noClasses()
+    static final ArchRule shardsAdministrationAndShippingUseNothingOfRatisButItsShadedGrpc = noClasses()
             .that()
-            .resideInAnyPackage("io.quorate.statemachine.cluster..", "io.quorate.statemachine.ship..")
+            .resideInAnyPackage(
+                    "io.quorate.statemachine.shard..",
+                    "io.quorate.statemachine.cluster..",
+                    "io.quorate.statemachine.ship..")
             .should()
-            .dependOnClassesThat(
-                    resideInAPackage("org.apache.ratis..").and(not(resideInAPackage("org.apache.ratis.thirdparty.."))));
+            .dependOnClassesThat(resideInAPackage("org.apache.ratis..")
+                    .and(not(resideInAPackage("org.apache.ratis.thirdparty.io.grpc.."))));
+
+    @ArchTest
+    static final ArchRule shardsKnowNothingOfTheRaftEngine = noClasses()
+            .that()
+            .resideInAPackage("io.quorate.statemachine.shard..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.quorate.statemachine.raft..");
+
+    /** Only what is in that package is checked when a node starts. */
+    @ArchTest
+    static final ArchRule theRaftEngineOpensPrivateMembersAndReadsThreadNamesOnlyInCompat = noClasses()
+            .that()
+            .resideInAPackage("io.quorate.statemachine.raft..")
+            .and()
+            .resideOutsideOfPackage("io.quorate.statemachine.raft.compat")
+            .should()
+            .accessTargetWhere(OPENS_A_MEMBER_OR_READS_A_THREAD_NAME);
 
     @ArchTest
     static final ArchRule whatIsPublishedForTestsOfUsersNeedsNoTestFramework = noClasses()

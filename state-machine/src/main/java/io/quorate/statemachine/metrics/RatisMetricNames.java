@@ -1,5 +1,6 @@
 package io.quorate.statemachine.metrics;
 
+import io.quorate.statemachine.raft.compat.RatisMetricTexts;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,14 +17,6 @@ final class RatisMetricNames {
     static final String GROUP = "group";
     static final String FOLLOWER = "follower";
 
-    private static final Pattern SERVER_FOLLOWER = Pattern.compile("(.+)_(lastHeartbeatElapsedTime|peerCommitIndex)");
-    private static final Pattern LOG_FOLLOWER =
-            Pattern.compile("follower_(.+)_(next_index|match_index|rpc_response_time)");
-    private static final Pattern GRPC_FOLLOWER = Pattern.compile(
-            "(.+)_((?:latency|success_reply_count|not_leader_reply_count|inconsistency_reply_count|append_entry_timeout_count"
-                    + "|pending_log_requests_count)(?:_heartbeat)?)");
-    private static final Pattern MESSAGE =
-            Pattern.compile("(.+)_([^_]+)_(started_total|completed_total|received_executed)");
     private static final Pattern CAMEL = Pattern.compile("(?<=[a-z0-9])(?=[A-Z])");
 
     private RatisMetricNames() {}
@@ -46,8 +39,8 @@ final class RatisMetricNames {
         if (follower.matches()) {
             return rename(labels.with(FOLLOWER, value(follower.group(1))), base + "_" + follower.group(2));
         }
-        Matcher message = MESSAGE.matcher(name);
-        if (component.endsWith("_message_metrics") && message.matches()) {
+        Matcher message = RatisMetricTexts.MESSAGE.matcher(name);
+        if (component.endsWith(RatisMetricTexts.MESSAGE_COMPONENT_SUFFIX) && message.matches()) {
             String service = message.group(1);
             String owner = info.getPrefix() + "_";
             String bare = service.startsWith(owner) ? service.substring(owner.length()) : service;
@@ -58,10 +51,12 @@ final class RatisMetricNames {
     }
 
     private static Pattern followerPattern(MetricRegistryInfo info) {
-        if (info.getApplicationName().equals("ratis_grpc")) {
-            return GRPC_FOLLOWER;
+        if (info.getApplicationName().equals(RatisMetricTexts.GRPC_APPLICATION)) {
+            return RatisMetricTexts.GRPC_FOLLOWER;
         }
-        return info.getMetricsComponentName().equals("log_appender") ? LOG_FOLLOWER : SERVER_FOLLOWER;
+        return info.getMetricsComponentName().equals(RatisMetricTexts.APPENDER_COMPONENT)
+                ? RatisMetricTexts.LOG_FOLLOWER
+                : RatisMetricTexts.SERVER_FOLLOWER;
     }
 
     private static MetricName rename(MetricName labels, String name) {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.metrics;
 
 import com.codahale.metrics.MetricRegistry;
+import io.quorate.statemachine.raft.compat.RatisMetricTexts;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.apache.ratis.util.TimeDuration;
  * could not close properly. Thread-safe.
  */
 public final class RatisMetricsBridge extends MetricRegistries {
-    private static final String OF_THE_MEMBER_ITSELF = "leader_election";
+    private static final String OF_THE_MEMBER_ITSELF = RatisMetricTexts.ELECTION_COMPONENT;
 
     private final MetricRegistry metrics = new MetricRegistry();
     private final Map<MetricRegistryInfo, RatisRegistry> registries = new ConcurrentHashMap<>();

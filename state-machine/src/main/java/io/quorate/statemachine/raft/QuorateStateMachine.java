@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.raft.compat.RatisCompatibility;
 import io.quorate.statemachine.raft.storage.GroupLogs;
 import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.replica.EntryVerdicts;
@@ -118,11 +119,13 @@ public final class QuorateStateMachine extends RatisStateMachineAdapter {
      * @param parameters that the server is made with
      * @param failures is told which group to close because its disk fails
      * @return for the state machines of this server
-     * @throws IOException if a log is damaged, or a server has it open; names the file
+     * @throws IOException if a log is damaged, or a server has it open; names the file. Also if the Ratis on the class path lacks
+     *     what the state machine relies on
      */
     public static RaftSync prepare(
             RaftProperties properties, Parameters parameters, BiConsumer<RaftGroupId, Exception> failures)
             throws IOException {
+        RatisCompatibility.checkForOwnServer();
         GroupLogs.prepareAll(properties);
         RaftSync sync = new RaftSync(failures::accept);
         sync.install(parameters);

@@ -1,10 +1,10 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.raft.compat.MembershipFailures;
 import io.quorate.statemachine.raft.election.Candidacy;
 import io.quorate.statemachine.raft.election.LeadershipTransfer;
 import io.quorate.statemachine.raft.group.LocalCalls;
-import io.quorate.statemachine.raft.group.MembershipFailures;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.group.RatisNode;
 import io.quorate.statemachine.raft.replication.RaftContext;

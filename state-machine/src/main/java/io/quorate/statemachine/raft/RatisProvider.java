@@ -1,9 +1,11 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.compat.RatisCompatibility;
 import io.quorate.statemachine.shard.lifecycle.HostContext;
 import io.quorate.statemachine.shard.lifecycle.PortEngine;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
+import java.io.IOException;
 import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GrpcServices;
 
@@ -27,7 +29,8 @@ record RatisProvider(HostConfig config, Supplier<GrpcServices.Customizer> servic
     }
 
     @Override
-    public PortEngine start(HostContext host) {
+    public PortEngine start(HostContext host) throws IOException {
+        RatisCompatibility.checkForNode();
         return new RatisEngine(config, services, host);
     }
 }

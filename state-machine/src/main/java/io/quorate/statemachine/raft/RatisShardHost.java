@@ -33,8 +33,8 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * Opens what the data directory holds and starts serving.
      *
      * @param services mounted on the same port
-     * @throws IOException if the directory is damaged or foreign, or the port is taken; says which. Nothing stays open then, and it
-     *     may be tried again
+     * @throws IOException if the directory is damaged or foreign, the port is taken, or the Ratis on the class path is not supported;
+     *     says which. Nothing stays open then, and it may be tried again
      */
     public RatisShardHost(HostConfig config, Function<RatisShardHost, GrpcServices.Customizer> services)
             throws IOException {

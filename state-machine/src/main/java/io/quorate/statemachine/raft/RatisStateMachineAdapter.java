@@ -1,9 +1,9 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.compat.RatisThreads;
 import io.quorate.statemachine.raft.storage.GroupDurability;
 import io.quorate.statemachine.raft.storage.RatisCheckpoints;
 import io.quorate.statemachine.raft.sync.RaftSync;
-import io.quorate.statemachine.raft.sync.RatisThreads;
 import io.quorate.statemachine.raft.sync.RequiredSettings;
 import io.quorate.statemachine.raft.sync.SyncFailedException;
 import io.quorate.statemachine.shard.apply.AppliedState;

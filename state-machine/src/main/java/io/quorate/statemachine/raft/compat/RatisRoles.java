@@ -1,8 +1,6 @@
 package io.quorate.statemachine.raft.compat;
 
 import java.io.IOException;
-import java.lang.reflect.InaccessibleObjectException;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,8 +19,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes a replica listener or follower as its newest configuration says (Raft thesis, 4.1). Ratis 3.3.0
@@ -41,10 +37,12 @@ import org.slf4j.LoggerFactory;
  * through which a group's entries and snapshots pass one after the other.
  */
 public final class RatisRoles implements ServerInterceptor {
-    private static final Logger log = LoggerFactory.getLogger(RatisRoles.class);
+    private static final PrivateMember SET_ROLE =
+            PrivateMember.method("void", "RaftServerImpl", "setRole", "RaftPeerRole", "Object");
+
+    static final List<Requirement> REQUIRED = List.of(SET_ROLE);
 
     private final Supplier<RaftServer> server;
-    private volatile boolean unknown;
 
     public RatisRoles(Supplier<RaftServer> server) {
         this.server = server;
@@ -106,7 +104,7 @@ public final class RatisRoles implements ServerInterceptor {
     }
 
     private void align(RaftServer.Division division, List<LogEntryProto> coming, boolean listened) {
-        if (!unknown && isMiscast(division, coming, listened)) {
+        if (isMiscast(division, coming, listened)) {
             synchronized (division) { // as Ratis, where it changes roles
                 if (isMiscast(division, coming, listened)) {
                     setRole(division, division.getInfo().isListener() ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER);
@@ -128,14 +126,7 @@ public final class RatisRoles implements ServerInterceptor {
                         && (listened || division.getRaftConf().getPeer(self, RaftPeerRole.LISTENER) != null);
     }
 
-    private void setRole(RaftServer.Division division, RaftPeerRole role) {
-        try {
-            Method setRole = division.getClass().getDeclaredMethod("setRole", RaftPeerRole.class, Object.class);
-            setRole.setAccessible(true);
-            setRole.invoke(division, role, "its configuration");
-        } catch (ReflectiveOperationException | InaccessibleObjectException e) {
-            unknown = true;
-            log.warn("Ratis is built otherwise than known: restart this node whenever it has become an observer", e);
-        }
+    private static void setRole(RaftServer.Division division, RaftPeerRole role) {
+        SET_ROLE.invoke(division, role, "its configuration");
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft.heartbeat;
 
+import io.quorate.statemachine.raft.compat.ElectionTimeout;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Heartbeat;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.topology.ClusterId;

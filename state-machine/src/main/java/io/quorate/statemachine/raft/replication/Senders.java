@@ -1,10 +1,9 @@
 package io.quorate.statemachine.raft.replication;
 
+import io.quorate.statemachine.raft.compat.FollowerCatchUp;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.replication.Thrift.Progress;
 import io.quorate.topology.PeerId;
-import java.lang.reflect.InaccessibleObjectException;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +21,6 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What the senders from one shard's leader to its followers ({@link PromptAppenders}) have in common. Thread-safe. */
 public final class Senders {
@@ -34,8 +31,6 @@ public final class Senders {
         /** Describes a checkpoint transfer to the follower that keeps failing. */
         Optional<String> problem();
     }
-
-    private static final Logger log = LoggerFactory.getLogger(Senders.class);
 
     /** For so many delays nothing is held back: who has waited for a follower is likely to do so again. */
     private static final int HURRIED_DELAYS = 10;
@@ -138,20 +133,10 @@ public final class Senders {
             if (sender.getLeaderState().isFollowerBootstrapping(sender.getFollower())
                     && members.getPeer(sender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null) {
                 synchronized (division) { // as Ratis, where it looks at newcomers
-                    markCaughtUp(sender.getFollower());
+                    FollowerCatchUp.markCaughtUp(sender.getFollower());
                 }
                 sender.triggerHeartbeat(); // which ends its starting state
             }
-        }
-    }
-
-    private static void markCaughtUp(FollowerInfo follower) {
-        try {
-            Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
-            catchUp.setAccessible(true);
-            catchUp.invoke(follower);
-        } catch (ReflectiveOperationException | InaccessibleObjectException e) {
-            log.warn("Ratis is built otherwise than known: transfer leadership between two changes of members", e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft.sync;
 
+import io.quorate.statemachine.raft.compat.RatisThreads;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

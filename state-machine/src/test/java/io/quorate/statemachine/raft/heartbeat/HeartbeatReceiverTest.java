@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real servers. Fails where a release of Ratis is built otherwise than {@link ElectionTimeout} knows. */
+/** Real servers. Fails where a release of Ratis is built otherwise than {@link io.quorate.statemachine.raft.compat.ElectionTimeout} knows. */
 @Tag("integration")
 class HeartbeatReceiverTest {
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 1));

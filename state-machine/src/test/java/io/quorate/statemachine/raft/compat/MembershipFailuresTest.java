@@ -1,4 +1,4 @@
-package io.quorate.statemachine.raft.group;
+package io.quorate.statemachine.raft.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

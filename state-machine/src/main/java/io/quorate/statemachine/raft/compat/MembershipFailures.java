@@ -1,10 +1,11 @@
-package io.quorate.statemachine.raft.group;
+package io.quorate.statemachine.raft.compat;
 
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.MembershipException.Fate;
+import java.util.List;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
@@ -20,6 +21,12 @@ import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
  * refusal; after that, and where Ratis does not say, nothing is certain. Pure.
  */
 public final class MembershipFailures {
+    private static final String TRANSFER_REFUSED = " refused to transfer leadership ";
+    private static final String RECONFIGURING = "reconfiguration in progress";
+
+    static final List<Requirement> REQUIRED = List.of(RatisClasses.texts(
+            "reasons for refusing a transfer", "server.impl.RaftServerImpl", TRANSFER_REFUSED, RECONFIGURING));
+
     private MembershipFailures() {}
 
     /**
@@ -67,8 +74,8 @@ public final class MembershipFailures {
             return passing(what, cause);
         }
         String message = String.valueOf(cause.getMessage());
-        if (cause instanceof TransferLeadershipException && message.contains(" refused to transfer leadership ")) {
-            return message.contains("reconfiguration in progress")
+        if (cause instanceof TransferLeadershipException && message.contains(TRANSFER_REFUSED)) {
+            return message.contains(RECONFIGURING)
                     ? passing(what, cause)
                     : new MembershipException(Fate.REFUSED, what + " was refused: " + message, cause);
         }

@@ -1,6 +1,7 @@
-package io.quorate.statemachine.raft.sync;
+package io.quorate.statemachine.raft.compat;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /** What Ratis 3.3.0 does on a thread shows only in the thread's name. */
@@ -10,10 +11,19 @@ public final class RatisThreads {
 
     private static final String APPLYING = "StateMachineUpdater";
 
+    /** Ratis appends the simple name of each of these classes to the name of its thread, in {@code generateUnifiedName}. */
+    static final List<Requirement> REQUIRED = List.of(
+            RatisClasses.texts(
+                    "name and group of an election's thread",
+                    "server.impl.LeaderElection",
+                    "generateUnifiedName",
+                    "setThreadGroup"),
+            RatisClasses.texts("name of the thread that applies", "server.impl." + APPLYING, "generateUnifiedName"));
+
     private RatisThreads() {}
 
     /** True if another election of the same division goes on: Ratis runs each on a thread of its own, in the division's group. */
-    static boolean isOvertaken(Thread election) {
+    public static boolean isOvertaken(Thread election) {
         ThreadGroup division = election.getThreadGroup();
         if (division == null) {
             return false;
