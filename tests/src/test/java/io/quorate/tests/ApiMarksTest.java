@@ -49,6 +49,9 @@ class ApiMarksTest {
                     "io.quorate.statemachine.raft.RatisShardHost shows io.quorate.statemachine.raft.",
                     "holding and settling entries is the node's own, which carries it out; marked internal there"),
             Map.entry(
+                    "io.quorate.statemachine.raft.RatisShardHost shows io.quorate.statemachine.shard.lifecycle.ShardHost",
+                    "the node's own operations use the host behind the facade; marked unstable there"),
+            Map.entry(
                     "io.quorate.statemachine.metrics.RatisMetricsBridge shows org.apache.ratis.",
                     "implements Ratis' metrics, found by Ratis itself"),
             Map.entry(

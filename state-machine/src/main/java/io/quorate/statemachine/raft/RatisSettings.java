@@ -169,7 +169,7 @@ public record RatisSettings(
         return Math.max(10, heartbeatMillis - 40) + "ms,10, " + Math.max(100, heartbeatMillis) + "ms,1000000";
     }
 
-    public RaftProperties toProperties(Path storage) {
+    RaftProperties toProperties(Path storage) {
         RaftProperties p = new RaftProperties() {
             /** Ratis would split the path at commas and substitute variables in it. */
             @Override

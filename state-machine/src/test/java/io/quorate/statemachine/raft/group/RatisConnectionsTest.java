@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft.group;
 
 import io.quorate.statemachine.raft.RatisSettings;
+import io.quorate.statemachine.raft.TestSettings;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
 import io.quorate.statemachine.raft.replication.PromptAppenders;
 import io.quorate.statemachine.shard.peer.RefusingPort;
@@ -56,7 +57,7 @@ class RatisConnectionsTest {
     }
 
     private RaftServer candidate(String voter) throws Exception {
-        RaftProperties properties = RatisSettings.lan().toProperties(directory);
+        RaftProperties properties = TestSettings.lanProperties(directory);
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(properties, 0);
         RaftGroup group =
