@@ -35,13 +35,13 @@ public record AcceptorState(
 
     /** Returns the first state of a member of a group that begins after a checkpoint, which all members have. */
     public static AcceptorState bootstrap(List<Peer> members, long epoch, long index) {
-        Prefix start = new Prefix(index, epoch, new Ballot(1, 0, 0), false, new Configuration(1, members));
+        Prefix start = new Prefix(index, epoch, new Ballot(1, 0, 0), false, new MemberSet(1, members));
         return new AcceptorState(Ballot.ZERO, 0, index, List.of(start), Optional.empty());
     }
 
     /** Returns the first state of a replica that waits to be added, and has never been in the group. */
     public static AcceptorState join() {
-        Prefix start = new Prefix(-1, 0, Ballot.ZERO, false, Configuration.NONE);
+        Prefix start = new Prefix(-1, 0, Ballot.ZERO, false, MemberSet.NONE);
         return new AcceptorState(Ballot.ZERO, 0, -1, List.of(start), Optional.empty());
     }
 

@@ -4,7 +4,7 @@ package io.quorate.paxos.core;
  * Identifies one attempt of one voter to lead. Ballots are ordered by their components, so every ballot of a configuration is higher
  * than all ballots of its predecessors.
  *
- * @param configuration the {@linkplain Configuration#number number} of the configuration
+ * @param configuration the {@linkplain MemberSet#number number} of the configuration
  * @param round from 1; no voter uses round 0
  * @param seat the voter's position among the configuration's voters
  */

@@ -103,7 +103,7 @@ final class Canvass {
 
     /** Returns a ballot above all that this replica has promised or seen in the current configuration. */
     Ballot nextBallot() {
-        Configuration configuration = log.configuration();
+        MemberSet configuration = log.configuration();
         long round = Stream.of(
                         acceptor.promised(), highest, log.history().head().origin())
                 .filter(ballot -> ballot.configuration() == configuration.number())

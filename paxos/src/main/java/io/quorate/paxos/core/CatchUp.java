@@ -13,7 +13,7 @@ final class CatchUp {
     private final Context context;
     private final SlotLog log;
     private final Acceptor acceptor;
-    private final Checkpoints checkpoints;
+    private final CheckpointTransfer checkpoints;
     private long announced = -1;
 
     /** The peer to ask next, for the slots up to the target; null until one has been ahead. */
@@ -30,7 +30,7 @@ final class CatchUp {
 
     private long blockedAfter = -1;
 
-    CatchUp(Context context, SlotLog log, Acceptor acceptor, Checkpoints checkpoints) {
+    CatchUp(Context context, SlotLog log, Acceptor acceptor, CheckpointTransfer checkpoints) {
         this.context = context;
         this.log = log;
         this.acceptor = acceptor;

@@ -21,7 +21,7 @@ final class ChangeRules {
      *
      * @throws MembershipException if the change is not allowed or its condition does not hold
      */
-    static Configuration after(Change change, Configuration current) {
+    static MemberSet after(Change change, MemberSet current) {
         if (change instanceof Change.Put put) {
             Peer peer = put.peer();
             checkExpected(put.expected(), current, members -> with(members, peer));
@@ -48,7 +48,7 @@ final class ChangeRules {
     }
 
     private static void checkExpected(
-            Optional<Set<Peer>> expected, Configuration current, UnaryOperator<Set<Peer>> change) {
+            Optional<Set<Peer>> expected, MemberSet current, UnaryOperator<Set<Peer>> change) {
         Set<Peer> members = Set.copyOf(current.members());
         if (expected.isPresent() && !members.equals(expected.get()) && !members.equals(change.apply(expected.get()))) {
             List<PeerId> ids = current.members().stream().map(Peer::id).toList();
@@ -57,12 +57,12 @@ final class ChangeRules {
         }
     }
 
-    private static Configuration successor(Configuration current, Set<Peer> members) {
+    private static MemberSet successor(MemberSet current, Set<Peer> members) {
         if (members.equals(Set.copyOf(current.members()))) {
             return current;
         }
         try {
-            return new Configuration(current.number() + 1, List.copyOf(members));
+            return new MemberSet(current.number() + 1, List.copyOf(members));
         } catch (IllegalArgumentException invalid) {
             throw new MembershipException(Fate.REFUSED, invalid.getMessage(), invalid);
         }

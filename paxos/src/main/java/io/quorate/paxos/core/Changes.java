@@ -30,7 +30,7 @@ final class Changes {
         long timeoutMillis;
         Stage stage;
         Leadership leadership;
-        Configuration next;
+        MemberSet next;
 
         /** The peer that is added, promoted or to lead; null for a removal. */
         PeerId subject;
@@ -229,7 +229,7 @@ final class Changes {
                 || roles.status() == View.Status.ELECTED) {
             return;
         }
-        Configuration current = log.configuration();
+        MemberSet current = log.configuration();
         if (current.number() < request.next.number()) {
             fail(
                     Fate.PASSING,

@@ -53,7 +53,7 @@ final class Context {
     }
 
     /** Returns the reachable members other than this replica, sorted by id. */
-    List<PeerId> others(Configuration configuration) {
+    List<PeerId> others(MemberSet configuration) {
         return configuration.members().stream()
                 .map(Peer::id)
                 .filter(id -> !id.equals(self) && reaches(id))

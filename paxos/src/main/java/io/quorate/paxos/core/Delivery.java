@@ -61,7 +61,7 @@ final class Delivery {
         }
         while (!loading && next() <= log.stored() && weight < context.settings.windowBytes()) {
             if (next() >= log.first()) {
-                Slot slot = log.slot(next());
+                CachedSlot slot = log.slot(next());
                 stage(slot.vote, slot.wholeOnDisk);
             } else {
                 load();

@@ -21,10 +21,10 @@ public sealed interface Entry {
     }
 
     /** Fills a gap or begins a leader's epoch. It names the configuration in force, from which a joining replica learns the first one. */
-    record NoOp(Ballot origin, Configuration configuration) implements Entry {}
+    record NoOp(Ballot origin, MemberSet configuration) implements Entry {}
 
     /** Ends a configuration. All later slots belong to {@code next}. */
-    record StopSign(Ballot origin, Configuration next) implements Entry {}
+    record StopSign(Ballot origin, MemberSet next) implements Entry {}
 
     /** A full copy of a proposal. */
     record Payload(Ballot origin, Bytes bytes) implements Entry {

@@ -22,7 +22,7 @@ final class Follower {
     /** False until the replica has answered since the election, or since there was reason to doubt that it still follows. */
     boolean answered;
 
-    /** The {@linkplain Slot#offset offset} of the first slot that is not durable. */
+    /** The {@linkplain CachedSlot#offset offset} of the first slot that is not durable. */
     long durableOffset;
 
     /** The highest {@link #durable} so far, and when it last rose or was level with the leader's log. */

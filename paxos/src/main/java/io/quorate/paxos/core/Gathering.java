@@ -22,7 +22,7 @@ final class Gathering {
     private final SlotLog log;
     private final Coding coding;
     private final Delivery delivery;
-    private final Checkpoints checkpoints;
+    private final CheckpointTransfer checkpoints;
     private final Set<PeerId> unanswered = new HashSet<>();
 
     /** The peers that have only a checkpoint for the oldest missing slot. */
@@ -32,7 +32,7 @@ final class Gathering {
     private int rounds;
     private long askedAt;
 
-    Gathering(Context context, SlotLog log, Coding coding, Delivery delivery, Checkpoints checkpoints) {
+    Gathering(Context context, SlotLog log, Coding coding, Delivery delivery, CheckpointTransfer checkpoints) {
         this.context = context;
         this.log = log;
         this.coding = coding;
@@ -92,7 +92,7 @@ final class Gathering {
 
     private void askForShares(List<Long> slots, Entry.Share own) {
         Cut cut = own.cut();
-        Configuration configuration = log.configuration();
+        MemberSet configuration = log.configuration();
         ToLongFunction<PeerId> distance =
                 peer -> configuration.seat(peer) == own.origin().seat()
                         ? cut.totalShares()

@@ -19,7 +19,7 @@ final class Leadership {
     private final SlotLog log;
     private final Acceptor acceptor;
     private final Coding coding;
-    private final Configuration configuration;
+    private final MemberSet configuration;
     private final int voters;
     private final int majority;
 
@@ -41,7 +41,7 @@ final class Leadership {
     /** A voter counts as a holder of new shares only if it has the log up to here. */
     private long codingResumesAt;
 
-    Leadership(Context context, SlotLog log, Acceptor acceptor, Coding coding, Candidacy won) {
+    Leadership(Context context, SlotLog log, Acceptor acceptor, Coding coding, PhaseOne won) {
         this.context = context;
         this.log = log;
         this.acceptor = acceptor;
@@ -92,7 +92,7 @@ final class Leadership {
     }
 
     /** Places a stop sign. */
-    void seal(Configuration next) {
+    void seal(MemberSet next) {
         place(new Entry.StopSign(ballot, next), List.of());
         sealed = true;
         replication.pushAll();
@@ -107,7 +107,7 @@ final class Leadership {
         }
         Vote vote = new Vote(replication.last() + 1, ballot, entry);
         log.write(vote, shares.isEmpty() ? vote : new Vote(vote.slot(), ballot, shares.get(ballot.seat())));
-        Slot slot = log.slot(vote.slot());
+        CachedSlot slot = log.slot(vote.slot());
         slot.shares = shares;
         slot.coded = !shares.isEmpty();
         if (slot.coded) {
@@ -173,7 +173,7 @@ final class Leadership {
         fellBackAt = context.now;
         codingResumesAt = replication.last();
         for (long open = committed + 1; open <= replication.last(); open++) {
-            Slot slot = log.slot(open);
+            CachedSlot slot = log.slot(open);
             slot.shares = List.of();
             if (!slot.wholeOnDisk) {
                 log.write(slot.vote);

@@ -5,14 +5,14 @@ final class Learner {
     final Coding coding = new Coding();
     final LogReader reader;
     final Delivery delivery;
-    final Checkpoints checkpoints;
+    final CheckpointTransfer checkpoints;
     final CatchUp catchUp;
     final Gathering gathering;
 
     Learner(Context context, Journal journal, SlotLog log, Acceptor acceptor, long checkpointIndex) {
         reader = new LogReader(context, log, coding);
         delivery = new Delivery(context, journal, log, reader, checkpointIndex);
-        checkpoints = new Checkpoints(context, journal, log, acceptor, delivery);
+        checkpoints = new CheckpointTransfer(context, journal, log, acceptor, delivery);
         catchUp = new CatchUp(context, log, acceptor, checkpoints);
         gathering = new Gathering(context, log, coding, delivery, checkpoints);
     }

@@ -91,7 +91,7 @@ public final class PaxosReplica {
         }
     }
 
-    /** Takes an event of the node's {@link Liveness}, about any peer. */
+    /** Takes an event of the node's {@link PeerLiveness}, about any peer. */
     public void peerChanged(long now, PeerId peer, PeerEvent event) {
         context.now = now;
         if (!peer.equals(context.self)) {
@@ -246,9 +246,9 @@ public final class PaxosReplica {
     }
 
     /** Returns the extent of the log. */
-    public Progress progress() {
+    public ReplicaProgress progress() {
         Leadership leadership = roles.leadership();
-        return new Progress(
+        return new ReplicaProgress(
                 log.base(),
                 acceptor.lastLogged(),
                 acceptor.lastDurable(),

@@ -68,7 +68,7 @@ public record PaxosSettings(
         }
     }
 
-    /** Returns how often to tick {@link Liveness} and every replica that is not idle. */
+    /** Returns how often to tick {@link PeerLiveness} and every replica that is not idle. */
     public long tickMillis() {
         return electionTimeoutMillis / 10;
     }

@@ -1,6 +1,6 @@
 package io.quorate.paxos.core;
 
-/** What {@link Liveness} tells every group of a node about another node. A peer is unreachable until an event says otherwise. */
+/** What {@link PeerLiveness} tells every group of a node about another node. A peer is unreachable until an event says otherwise. */
 public enum PeerEvent {
     /** Messages pass in both directions. */
     REACHABLE,

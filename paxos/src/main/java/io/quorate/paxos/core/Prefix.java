@@ -14,7 +14,7 @@ import io.quorate.wal.log.Bytes;
  * @param intact true if only entries of that leader follow its no-op
  * @param configuration decides the slot after {@code index}
  */
-public record Prefix(long index, long epoch, Ballot origin, boolean intact, Configuration configuration) {
+public record Prefix(long index, long epoch, Ballot origin, boolean intact, MemberSet configuration) {
     public Prefix {
         if (index < -1 || epoch < 0) {
             throw new IllegalArgumentException("no prefix ends at index " + index + " in epoch " + epoch);

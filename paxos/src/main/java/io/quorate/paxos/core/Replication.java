@@ -22,7 +22,7 @@ final class Replication {
         this.ballot = ballot;
         last = log.committed();
         start = last + 1;
-        Configuration configuration = log.configuration();
+        MemberSet configuration = log.configuration();
         for (Peer member : configuration.members()) {
             if (!member.id().equals(context.self)) {
                 followers.add(new Follower(member.id(), configuration.seat(member.id()), start, context.now));
@@ -63,7 +63,7 @@ final class Replication {
                 follower.advancedAt = context.now;
             }
         }
-        Slot slot = log.slot(++last);
+        CachedSlot slot = log.slot(++last);
         slot.offset = endOffset;
         endOffset += slot.vote.entry().weight();
     }
@@ -128,7 +128,7 @@ final class Replication {
                         && offset(follower.next) - follower.durableOffset < context.settings.windowBytes();
     }
 
-    private static Entry entryFor(Follower follower, Slot slot) {
+    private static Entry entryFor(Follower follower, CachedSlot slot) {
         return follower.votes() && !slot.shares.isEmpty() ? slot.shares.get(follower.seat) : slot.vote.entry();
     }
 

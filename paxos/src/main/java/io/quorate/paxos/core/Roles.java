@@ -17,7 +17,7 @@ final class Roles {
 
     // At most one of these three is not null. If all are, the replica canvasses.
     private Following following;
-    private Candidacy candidacy;
+    private PhaseOne candidacy;
     private Leadership leadership;
 
     /** A leader's request to campaign that waits for this replica to catch up; null if there is none. */
@@ -360,7 +360,7 @@ final class Roles {
     private void beginCandidacy(boolean succeeds) {
         resign();
         takeOver = null;
-        candidacy = new Candidacy(context, log, acceptor, canvass.nextBallot(), succeeds);
+        candidacy = new PhaseOne(context, log, acceptor, canvass.nextBallot(), succeeds);
     }
 
     private void continueCandidacy() {

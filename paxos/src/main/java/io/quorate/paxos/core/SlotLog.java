@@ -12,8 +12,8 @@ final class SlotLog {
 
     private final Context context;
     private final Journal journal;
-    private final History history;
-    private Slot[] ring = new Slot[MIN_CAPACITY];
+    private final PrefixHistory history;
+    private CachedSlot[] ring = new CachedSlot[MIN_CAPACITY];
     private long first;
     private long last;
     private long committed;
@@ -30,7 +30,7 @@ final class SlotLog {
             throw new IllegalArgumentException("the checkpoint at index " + recovered.checkpointIndex()
                     + " is older than the Paxos log, which begins after index " + state.base());
         }
-        history = new History(state.history());
+        history = new PrefixHistory(state.history());
         committed = state.committed();
         stored = committed;
         last = committed;
@@ -57,11 +57,11 @@ final class SlotLog {
         }
     }
 
-    History history() {
+    PrefixHistory history() {
         return history;
     }
 
-    Configuration configuration() {
+    MemberSet configuration() {
         return history.head().configuration();
     }
 
@@ -96,7 +96,7 @@ final class SlotLog {
         return committedWeight;
     }
 
-    Slot slot(long slot) {
+    CachedSlot slot(long slot) {
         if (slot < first || slot > last) {
             throw context.bug("slot " + slot + " is not in memory, which holds " + first + " to " + last);
         }
@@ -130,23 +130,23 @@ final class SlotLog {
     long write(Vote vote, Vote record) {
         long sequence = journal.append(record);
         if (vote.slot() >= first) {
-            Slot slot = keep(vote);
+            CachedSlot slot = keep(vote);
             slot.sequence = sequence;
             slot.wholeOnDisk = record.entry().isWhole();
         }
         return sequence;
     }
 
-    private Slot keep(Vote vote) {
+    private CachedSlot keep(Vote vote) {
         if (vote.slot() == last + 1) {
             if (last - first + 1 == ring.length) {
                 resize(2 * ring.length);
             }
-            ring[position(++last, ring)] = new Slot();
+            ring[position(++last, ring)] = new CachedSlot();
         } else {
             weightInMemory -= vote(vote.slot()).entry().weight();
         }
-        Slot slot = slot(vote.slot());
+        CachedSlot slot = slot(vote.slot());
         slot.vote = vote;
         weightInMemory += vote.entry().weight();
         return slot;
@@ -202,7 +202,7 @@ final class SlotLog {
             dropFirst();
         }
         if (first > last && ring.length > context.settings.maxOpenSlots() + MIN_CAPACITY) {
-            ring = new Slot[MIN_CAPACITY];
+            ring = new CachedSlot[MIN_CAPACITY];
         }
     }
 
@@ -212,14 +212,14 @@ final class SlotLog {
     }
 
     private void resize(int capacity) {
-        Slot[] larger = new Slot[capacity];
+        CachedSlot[] larger = new CachedSlot[capacity];
         for (long slot = first; slot <= last; slot++) {
             larger[position(slot, larger)] = slot(slot);
         }
         ring = larger;
     }
 
-    private static int position(long slot, Slot[] slots) {
+    private static int position(long slot, CachedSlot[] slots) {
         return (int) slot & slots.length - 1;
     }
 

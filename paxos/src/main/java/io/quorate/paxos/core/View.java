@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param newcomer the peer that this leader brings up to date in order to add it
  */
 public record View(
-        Status status, Optional<PeerId> leader, long epoch, Configuration configuration, Optional<Peer> newcomer) {
+        Status status, Optional<PeerId> leader, long epoch, MemberSet configuration, Optional<Peer> newcomer) {
     /** What the replica does. */
     public enum Status {
         /** It follows, looks for a leader or campaigns. */

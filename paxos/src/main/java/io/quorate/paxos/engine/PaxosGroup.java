@@ -1,12 +1,12 @@
 package io.quorate.paxos.engine;
 
 import io.quorate.paxos.core.AcceptorState;
-import io.quorate.paxos.core.Configuration;
 import io.quorate.paxos.core.Entry;
+import io.quorate.paxos.core.MemberSet;
 import io.quorate.paxos.core.PaxosSettings;
 import io.quorate.paxos.core.Prefix;
-import io.quorate.paxos.core.Progress;
 import io.quorate.paxos.core.Recovered;
+import io.quorate.paxos.core.ReplicaProgress;
 import io.quorate.paxos.core.View;
 import io.quorate.paxos.core.Vote;
 import io.quorate.paxos.engine.CheckpointSender.Described;
@@ -152,14 +152,14 @@ final class PaxosGroup implements ConsensusGroup {
     public List<Peer> peers() {
         return running.map(open -> open.view().configuration())
                 .filter(configuration -> configuration.member(engine.self()).isPresent())
-                .map(Configuration::members)
+                .map(MemberSet::members)
                 .orElse(List.of());
     }
 
     @Override
     public LogProgress progress() {
         return running.map(open -> {
-                    Progress at = open.progress();
+                    ReplicaProgress at = open.progress();
                     return new LogProgress(
                             at.base() + 1, at.logged(), at.durable(), at.committed(), open.receivedBytes());
                 })

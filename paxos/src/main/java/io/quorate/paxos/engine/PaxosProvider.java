@@ -1,6 +1,6 @@
 package io.quorate.paxos.engine;
 
-import io.quorate.paxos.core.Configuration;
+import io.quorate.paxos.core.MemberSet;
 import io.quorate.paxos.core.PaxosSettings;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusEngine;
@@ -21,7 +21,7 @@ public final class PaxosProvider implements EngineProvider {
 
     @Override
     public void check(ShardDescriptor shard) {
-        Configuration first = new Configuration(1, shard.peers());
+        MemberSet first = new MemberSet(1, shard.peers());
         settings(shard, Duration.ofSeconds(1)).checkCoding(first.voters());
     }
 

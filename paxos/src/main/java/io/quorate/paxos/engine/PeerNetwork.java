@@ -1,8 +1,8 @@
 package io.quorate.paxos.engine;
 
-import io.quorate.paxos.core.Liveness;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.PeerEvent;
+import io.quorate.paxos.core.PeerLiveness;
 import io.quorate.paxos.core.Ping;
 import io.quorate.paxos.wire.Packet;
 import io.quorate.paxos.wire.PacketCodec;
@@ -27,7 +27,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Knows the other nodes for all groups: their addresses, and whether they are reachable. One exchange of pings per pair of nodes stands
- * for the heartbeats of all their groups. Thread-safe; the timer thread owns the {@link Liveness} and the subscriptions.
+ * for the heartbeats of all their groups. Thread-safe; the timer thread owns the {@link PeerLiveness} and the subscriptions.
  */
 final class PeerNetwork {
     private static final long FORGET_MILLIS = 60_000;
@@ -50,7 +50,7 @@ final class PeerNetwork {
     private final PeerId self;
     private final PeerTransport transport;
     private final EngineThreads threads;
-    private final Liveness liveness;
+    private final PeerLiveness liveness;
     private final Map<PeerId, Link> links = new ConcurrentHashMap<>();
     private final Map<Subscription, Set<PeerId>> subscriptions = new HashMap<>();
     /** A node knows only where it listens. It learns where others reach it from a configuration or a packet; null until then. */
@@ -62,7 +62,7 @@ final class PeerNetwork {
         this.threads = threads;
         long start = ThreadLocalRandom.current().nextLong();
         this.liveness =
-                new Liveness(threads.now(), start, node.electionTimeout().toMillis(), new Liveness.Output() {
+                new PeerLiveness(threads.now(), start, node.electionTimeout().toMillis(), new PeerLiveness.Output() {
                     @Override
                     public void ping(PeerId to, Ping ping) {
                         send(to, Optional.of(ping), List.of());

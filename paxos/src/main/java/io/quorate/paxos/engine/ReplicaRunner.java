@@ -4,8 +4,8 @@ import io.quorate.paxos.core.Action;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.PaxosReplica;
 import io.quorate.paxos.core.PaxosSettings;
-import io.quorate.paxos.core.Progress;
 import io.quorate.paxos.core.Recovered;
+import io.quorate.paxos.core.ReplicaProgress;
 import io.quorate.paxos.core.View;
 import io.quorate.paxos.core.Vote;
 import io.quorate.paxos.storage.GroupRecords;
@@ -63,7 +63,7 @@ final class ReplicaRunner {
     private boolean ticking;
 
     private volatile View view;
-    private volatile Progress progress;
+    private volatile ReplicaProgress progress;
     private volatile Optional<String> problem = Optional.empty();
     private volatile Optional<String> stopped = Optional.empty();
 
@@ -336,7 +336,7 @@ final class ReplicaRunner {
         return view;
     }
 
-    Progress progress() {
+    ReplicaProgress progress() {
         return progress;
     }
 

@@ -2,9 +2,9 @@ package io.quorate.paxos.wire;
 
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Ballot;
-import io.quorate.paxos.core.Configuration;
 import io.quorate.paxos.core.Cut;
 import io.quorate.paxos.core.Entry;
+import io.quorate.paxos.core.MemberSet;
 import io.quorate.paxos.core.Prefix;
 import io.quorate.paxos.core.Vote;
 import io.quorate.topology.Incarnation;
@@ -142,14 +142,14 @@ public final class ValueCodec {
         };
     }
 
-    private static void writeConfiguration(Encoder out, Configuration configuration) {
+    private static void writeConfiguration(Encoder out, MemberSet configuration) {
         out.number(configuration.number()).list(configuration.members(), ValueCodec::writeMember);
     }
 
-    private static Configuration readConfiguration(Decoder in) {
+    private static MemberSet readConfiguration(Decoder in) {
         long number = in.counter();
         List<Peer> members = in.list(ValueCodec::readMember);
-        return new Configuration(number, members);
+        return new MemberSet(number, members);
     }
 
     private static void writeMember(Encoder out, Peer member) {
@@ -163,7 +163,7 @@ public final class ValueCodec {
 
     /** Consecutive prefixes, most of which have the same configuration. */
     private static final class PrefixRun {
-        private Configuration previous = Configuration.NONE;
+        private MemberSet previous = MemberSet.NONE;
 
         void write(Encoder out, Prefix prefix) {
             boolean changed = !prefix.configuration().equals(previous);

@@ -116,8 +116,8 @@ class CodedEntriesTest {
         Vote one = new Vote(1, FIRST, shares.get(0));
         Vote other = new Vote(1, FIRST, shares.get(3));
 
-        assertThat(Candidacy.possiblyChosen(List.of(newer, one, other), coding)).contains(value);
-        assertThat(Candidacy.possiblyChosen(List.of(foreign, one, other), coding))
+        assertThat(PhaseOne.possiblyChosen(List.of(newer, one, other), coding)).contains(value);
+        assertThat(PhaseOne.possiblyChosen(List.of(foreign, one, other), coding))
                 .isEmpty();
     }
 

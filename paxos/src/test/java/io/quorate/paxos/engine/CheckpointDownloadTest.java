@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.paxos.core.Ballot;
-import io.quorate.paxos.core.Configuration;
+import io.quorate.paxos.core.MemberSet;
 import io.quorate.paxos.core.Prefix;
 import io.quorate.paxos.engine.CheckpointRequest.Step;
 import io.quorate.paxos.engine.CheckpointSender.Described;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointDownloadTest {
     private static final UUID GROUP = new UUID(1, 2);
-    private static final Prefix PREFIX = new Prefix(40, 3, Ballot.ZERO, true, Configuration.NONE);
+    private static final Prefix PREFIX = new Prefix(40, 3, Ballot.ZERO, true, MemberSet.NONE);
 
     @TempDir
     Path root;

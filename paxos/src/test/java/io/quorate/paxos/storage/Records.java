@@ -2,9 +2,9 @@ package io.quorate.paxos.storage;
 
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Ballot;
-import io.quorate.paxos.core.Configuration;
 import io.quorate.paxos.core.DurableRecord;
 import io.quorate.paxos.core.Entry;
+import io.quorate.paxos.core.MemberSet;
 import io.quorate.paxos.core.Prefix;
 import io.quorate.paxos.core.Vote;
 import io.quorate.topology.ClusterId;
@@ -44,7 +44,7 @@ final class Records {
     }
 
     static AcceptorState state(long round, long base, long committed) {
-        Prefix prefix = new Prefix(base, 1, ballot(1), true, new Configuration(1, MEMBERS));
+        Prefix prefix = new Prefix(base, 1, ballot(1), true, new MemberSet(1, MEMBERS));
         return new AcceptorState(ballot(round), 0, committed, List.of(prefix), Optional.empty());
     }
 

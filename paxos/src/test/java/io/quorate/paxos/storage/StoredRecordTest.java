@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Ballot;
-import io.quorate.paxos.core.Configuration;
 import io.quorate.paxos.core.Cut;
 import io.quorate.paxos.core.DurableRecord;
 import io.quorate.paxos.core.Entry;
+import io.quorate.paxos.core.MemberSet;
 import io.quorate.paxos.core.Prefix;
 import io.quorate.paxos.core.Vote;
 import io.quorate.paxos.storage.StoredRecord.GroupState;
@@ -45,8 +45,8 @@ import net.jqwik.api.Property;
 class StoredRecordTest {
     private static final Ballot ORIGIN = new Ballot(2, 3, 1);
     private static final Ballot BALLOT = new Ballot(2, 300, 0);
-    private static final Configuration ONE = new Configuration(2, Records.MEMBERS);
-    private static final Configuration TWO = new Configuration(
+    private static final MemberSet ONE = new MemberSet(2, Records.MEMBERS);
+    private static final MemberSet TWO = new MemberSet(
             3, List.of(Records.MEMBERS.get(0), new Peer(PeerId.parse("n2.ffffffffffffff02"), "n2:1", Role.OBSERVER)));
     private static final AcceptorState STATE = new AcceptorState(
             BALLOT,

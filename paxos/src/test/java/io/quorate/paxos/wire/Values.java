@@ -2,9 +2,9 @@ package io.quorate.paxos.wire;
 
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Ballot;
-import io.quorate.paxos.core.Configuration;
 import io.quorate.paxos.core.Cut;
 import io.quorate.paxos.core.Entry;
+import io.quorate.paxos.core.MemberSet;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.Prefix;
 import io.quorate.paxos.core.Vote;
@@ -60,7 +60,7 @@ public final class Values {
             case "Bytes" -> bytes(random.nextInt(1 << random.nextInt(11)));
             case "PeerId" -> peerId();
             case "Ballot" -> new Ballot(counter(), counter(), random.nextInt(300));
-            case "Configuration" -> configuration();
+            case "MemberSet" -> configuration();
             case "Cut" -> new Cut(random.nextInt(5), random.nextInt(2, 5), random.nextInt(5, 8));
             case "Share" -> share();
             case "Vote" -> new Vote(counter(), of(Ballot.class), of(Entry.class));
@@ -126,12 +126,12 @@ public final class Values {
         return new PeerId(new NodeId("n" + random.nextInt(100)), new Incarnation(random.nextLong() | 1));
     }
 
-    private Configuration configuration() {
+    private MemberSet configuration() {
         List<Peer> members = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) {
             members.add(new Peer(peerId(), address(), i == 1 || random.nextBoolean() ? Role.VOTER : Role.OBSERVER));
         }
-        return members.isEmpty() ? Configuration.NONE : new Configuration(counter() + 1, members);
+        return members.isEmpty() ? MemberSet.NONE : new MemberSet(counter() + 1, members);
     }
 
     private Entry share() {
@@ -140,7 +140,7 @@ public final class Values {
         return new Entry.Share(of(Ballot.class), cut, length, bytes(cut.shareBytes(length)));
     }
 
-    private Prefix prefix(long index, Configuration configuration) {
+    private Prefix prefix(long index, MemberSet configuration) {
         return new Prefix(index, counter(), of(Ballot.class), random.nextBoolean(), configuration);
     }
 

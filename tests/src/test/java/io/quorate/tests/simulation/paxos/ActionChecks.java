@@ -5,7 +5,7 @@ import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Entry;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.Prefix;
-import io.quorate.paxos.core.Progress;
+import io.quorate.paxos.core.ReplicaProgress;
 import io.quorate.tests.simulation.Simulator;
 import io.quorate.tests.simulation.paxos.ChosenLog.Chosen;
 import io.quorate.wal.log.Bytes;
@@ -63,7 +63,7 @@ final class ActionChecks {
         }
     }
 
-    void stepped(ReplicaShell replica, Progress progress, long lastDelivered) {
+    void stepped(ReplicaShell replica, ReplicaProgress progress, long lastDelivered) {
         PaxosRule.COMMITTED_IS_CHOSEN.check(
                 progress.committed() <= log.last(),
                 () -> replica + " committed slot " + progress.committed() + ", but the disks have chosen only up to "

@@ -1,8 +1,8 @@
 package io.quorate.tests.simulation.paxos;
 
 import io.quorate.paxos.core.Ballot;
-import io.quorate.paxos.core.Configuration;
 import io.quorate.paxos.core.Entry;
+import io.quorate.paxos.core.MemberSet;
 import io.quorate.paxos.core.Prefix;
 import io.quorate.paxos.core.Vote;
 import io.quorate.tests.simulation.Simulator;
@@ -26,7 +26,7 @@ final class ChosenLog {
      * @param ballot a ballot in which a quorum accepted the value
      * @param hasPayload true for a proposal that is not void
      */
-    record Chosen(long index, Ballot ballot, Ballot origin, Configuration decidedBy, long epoch, boolean hasPayload) {}
+    record Chosen(long index, Ballot ballot, Ballot origin, MemberSet decidedBy, long epoch, boolean hasPayload) {}
 
     /** Everything that was ever durably accepted for one slot in one ballot. */
     private record Tally(Ballot ballot, Entry value, Map<PeerId, Entry> held) {}
@@ -34,7 +34,7 @@ final class ChosenLog {
     private final Simulator simulator;
     private final Map<Long, Map<Ballot, Tally>> tallies = new HashMap<>();
     private final List<Chosen> chosen = new ArrayList<>();
-    private final List<Configuration> configurations = new ArrayList<>();
+    private final List<MemberSet> configurations = new ArrayList<>();
     private final long first;
     private long epoch;
     private Ballot leader = Ballot.ZERO;
@@ -64,16 +64,16 @@ final class ChosenLog {
     }
 
     /** Returns the configuration that decides the next slot. */
-    Configuration inForce() {
+    MemberSet inForce() {
         return configurations.get(configurations.size() - 1);
     }
 
     /** Returns the configuration that decided the last slot. It answers for the whole log, since its predecessors may be deleted. */
-    Configuration responsible() {
+    MemberSet responsible() {
         return chosen.isEmpty() ? inForce() : at(last()).decidedBy();
     }
 
-    Configuration configuration(long number) {
+    MemberSet configuration(long number) {
         return configurations.get((int) number - 1);
     }
 
@@ -108,7 +108,7 @@ final class ChosenLog {
     }
 
     private void choose(Tally tally) {
-        Configuration decidedBy = inForce();
+        MemberSet decidedBy = inForce();
         boolean hasPayload = advance(tally.value());
         Chosen slot = new Chosen(last() + 1, tally.ballot(), tally.value().origin(), decidedBy, epoch, hasPayload);
         chosen.add(slot);
@@ -150,7 +150,7 @@ final class ChosenLog {
                         + ", but " + other.value() + " was accepted in " + other.ballot());
     }
 
-    static List<PeerId> votersOf(Configuration configuration) {
+    static List<PeerId> votersOf(MemberSet configuration) {
         List<PeerId> voters = new ArrayList<>();
         for (Peer member : configuration.members()) {
             if (member.role().votes()) {

@@ -1,7 +1,7 @@
 package io.quorate.tests.simulation.paxos;
 
 import io.quorate.paxos.core.Change;
-import io.quorate.paxos.core.Configuration;
+import io.quorate.paxos.core.MemberSet;
 import io.quorate.tests.simulation.Simulator;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -33,7 +33,7 @@ final class MemberOperator {
 
     void changeMembers() {
         availableLeader().ifPresent(leader -> {
-            Configuration current = leader.view().configuration();
+            MemberSet current = leader.view().configuration();
             List<Runnable> options = new ArrayList<>();
             for (PaxosNode node : cluster.nodes()) {
                 if (current.member(node.id()).isEmpty()) {
@@ -79,7 +79,7 @@ final class MemberOperator {
     }
 
     private void put(ReplicaShell leader, Peer peer, Milestone milestone) {
-        Configuration before = leader.view().configuration();
+        MemberSet before = leader.view().configuration();
         request(leader, new Change.Put(peer, expected(before)), () -> {
             checkTookEffect(before, after -> after.members().contains(peer), "put " + peer);
             simulator.count(milestone);
@@ -87,7 +87,7 @@ final class MemberOperator {
     }
 
     private void remove(ReplicaShell leader, Peer member) {
-        Configuration before = leader.view().configuration();
+        MemberSet before = leader.view().configuration();
         request(leader, new Change.Remove(member.id(), expected(before)), () -> {
             checkTookEffect(before, after -> after.member(member.id()).isEmpty(), "removed " + member);
             boolean wiped = cluster.isWiped(member.id());
@@ -101,11 +101,11 @@ final class MemberOperator {
         });
     }
 
-    private static Optional<Set<Peer>> expected(Configuration configuration) {
+    private static Optional<Set<Peer>> expected(MemberSet configuration) {
         return Optional.of(new LinkedHashSet<>(configuration.members()));
     }
 
-    private void checkTookEffect(Configuration before, Predicate<Configuration> effect, String claim) {
+    private void checkTookEffect(MemberSet before, Predicate<MemberSet> effect, String claim) {
         ChosenLog log = cluster.log();
         PaxosRule.REPORTS_ARE_TRUE.check(
                 LongStream.rangeClosed(before.number() + 1, log.responsible().number())

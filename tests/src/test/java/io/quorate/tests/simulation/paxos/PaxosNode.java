@@ -2,10 +2,10 @@ package io.quorate.tests.simulation.paxos;
 
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.DurableRecord;
-import io.quorate.paxos.core.Liveness;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.PaxosSettings;
 import io.quorate.paxos.core.PeerEvent;
+import io.quorate.paxos.core.PeerLiveness;
 import io.quorate.paxos.core.Ping;
 import io.quorate.paxos.core.View;
 import io.quorate.tests.simulation.Simulator;
@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** One machine: a process with a clock, a disk and node-level heartbeats, which may host a replica of the group. */
-final class PaxosNode implements Liveness.Output {
+final class PaxosNode implements PeerLiveness.Output {
     private final PaxosCluster cluster;
     private final Simulator simulator;
     private final int host;
@@ -37,7 +37,7 @@ final class PaxosNode implements Liveness.Output {
     private AcceptorImage image;
     private boolean hosting;
     private long clockJumps;
-    private Liveness liveness;
+    private PeerLiveness liveness;
     private Set<PeerId> watched = Set.of();
     private Optional<ReplicaShell> shell = Optional.empty();
 
@@ -105,7 +105,7 @@ final class PaxosNode implements Liveness.Output {
         if (!process.isUp()) {
             simulator.trace(() -> this + " starts");
             process.start();
-            liveness = new Liveness(now(), simulator.random().nextLong(), settings.electionTimeoutMillis(), this);
+            liveness = new PeerLiveness(now(), simulator.random().nextLong(), settings.electionTimeoutMillis(), this);
             watched = Set.of();
             open();
             process.after(simulator.between(1, (int) settings.tickMillis()), this::tick);

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * Phase 1 of one ballot, for all open slots at once. A promise reports no chosen slots, so it counts only after the candidate has learned
  * as many as its sender knows. That keeps promises small, and lets a replica with a stale log win.
  */
-final class Candidacy {
+final class PhaseOne {
     /** The page that the candidate asks for when it has all votes of an acceptor, to say that it still campaigns. */
     private static final long NO_PAGE = Long.MAX_VALUE;
 
@@ -34,7 +34,7 @@ final class Candidacy {
     private final Context context;
     private final SlotLog log;
     private final Acceptor acceptor;
-    private final Configuration configuration;
+    private final MemberSet configuration;
     private final Map<PeerId, Answer> answers = new TreeMap<>();
     private final NavigableMap<Long, List<Vote>> votes = new TreeMap<>();
     private boolean started;
@@ -42,7 +42,7 @@ final class Candidacy {
     private long progressAt;
     private long learned;
 
-    Candidacy(Context context, SlotLog log, Acceptor acceptor, Ballot ballot, boolean succeeds) {
+    PhaseOne(Context context, SlotLog log, Acceptor acceptor, Ballot ballot, boolean succeeds) {
         this.context = context;
         this.log = log;
         this.acceptor = acceptor;

@@ -3,7 +3,7 @@ package io.quorate.paxos.core;
 import java.util.List;
 
 /** A slot that is in memory. */
-final class Slot {
+final class CachedSlot {
     /** The newest vote. On the leader that coded the value, this is a full copy although the record is a share. */
     Vote vote;
 

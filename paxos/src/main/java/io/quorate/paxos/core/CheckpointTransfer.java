@@ -8,7 +8,7 @@ import java.util.Optional;
  * Replaces the log by a checkpoint, this replica's own or a peer's. A peer's checkpoint is installed only after its prefix is on disk, so
  * that a restart in between finds the epoch and the members that belong to it.
  */
-final class Checkpoints {
+final class CheckpointTransfer {
     /** The pause between the requests of a halted replica, in election timeouts. */
     private static final int HEALING_PAUSE = 4;
 
@@ -25,7 +25,7 @@ final class Checkpoints {
     private long endedAt = Long.MIN_VALUE;
     private int healingAttempts;
 
-    Checkpoints(Context context, Journal journal, SlotLog log, Acceptor acceptor, Delivery delivery) {
+    CheckpointTransfer(Context context, Journal journal, SlotLog log, Acceptor acceptor, Delivery delivery) {
         this.context = context;
         this.journal = journal;
         this.log = log;

@@ -14,12 +14,12 @@ import java.util.function.Predicate;
  * @param number 1 for the first configuration, and one more for each successor
  * @param members voters and observers, sorted by id
  */
-public record Configuration(long number, List<Peer> members) {
+public record MemberSet(long number, List<Peer> members) {
     /** What a joining replica has until it learns the first entry or a checkpoint. */
-    public static final Configuration NONE = new Configuration(0, List.of());
+    public static final MemberSet NONE = new MemberSet(0, List.of());
 
     /** @throws IllegalArgumentException if there is a witness, no voter, or a peer that is listed twice */
-    public Configuration {
+    public MemberSet {
         members = members.stream().sorted(Comparator.comparing(Peer::id)).toList();
         if (number < 0 || number == 0 && !members.isEmpty()) {
             throw new IllegalArgumentException("configuration " + number + " cannot have the members " + members);

@@ -10,4 +10,4 @@ package io.quorate.paxos.core;
  * @param announced the last slot that any member has reported as chosen; at least {@code committed}
  * @param slowest on a leader, the slot up to which every member has the log; otherwise -1
  */
-public record Progress(long base, long logged, long durable, long committed, long announced, long slowest) {}
+public record ReplicaProgress(long base, long logged, long durable, long committed, long announced, long slowest) {}

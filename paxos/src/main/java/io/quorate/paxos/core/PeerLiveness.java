@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * Tracks which other nodes this node can exchange messages with, so that an idle group needs no heartbeat of its own. There is one
  * instance per node, owned by one thread. Only liveness depends on it: a wrong verdict may cost an election, but no entry.
  */
-public final class Liveness {
+public final class PeerLiveness {
     /** Takes the results. It must not call back. */
     public interface Output {
         /** Sends a ping, which may be lost. */
@@ -46,7 +46,7 @@ public final class Liveness {
      * @param start a random number that differs from that of the node's earlier processes
      * @param timeoutMillis how long a peer may be silent
      */
-    public Liveness(long now, long start, long timeoutMillis, Output output) {
+    public PeerLiveness(long now, long start, long timeoutMillis, Output output) {
         this.start = start;
         this.timeoutMillis = timeoutMillis;
         this.output = output;

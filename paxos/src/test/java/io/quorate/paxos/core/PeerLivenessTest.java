@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class LivenessTest {
+class PeerLivenessTest {
     private static final long TIMEOUT = 100;
     private static final PeerId PEER = ScriptedGroup.peer(1, Role.VOTER).id();
     private static final Ping MUTUAL = new Ping(5, true, true);
 
     private final List<Ping> pings = new ArrayList<>();
     private final List<PeerEvent> events = new ArrayList<>();
-    private final Liveness liveness = new Liveness(0, 1, TIMEOUT, new Liveness.Output() {
+    private final PeerLiveness liveness = new PeerLiveness(0, 1, TIMEOUT, new PeerLiveness.Output() {
         @Override
         public void ping(PeerId to, Ping ping) {
             pings.add(ping);

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The {@link Prefix} at every index from the log's base to its committed slot, stored only where it changes. */
-final class History {
+final class PrefixHistory {
     private final List<Prefix> steps;
 
-    History(List<Prefix> steps) {
+    PrefixHistory(List<Prefix> steps) {
         this.steps = new ArrayList<>(steps);
     }
 
