@@ -8,10 +8,10 @@ import io.quorate.wal.log.WriteConcern;
 import java.util.concurrent.CompletableFuture;
 
 /** An append that a caller waits for. */
-public final class PendingAppend extends Append {
+final class PendingAppend extends Append {
     private final CompletableFuture<AppendOutcome> future = new CompletableFuture<>();
 
-    public PendingAppend(Bytes command, WriteConcern concern, long deadlineNanos) {
+    PendingAppend(Bytes command, WriteConcern concern, long deadlineNanos) {
         super(EntryKind.USER, command, concern, deadlineNanos);
     }
 
