@@ -38,6 +38,7 @@ final class PaxosEngine implements ConsensusEngine {
     private static final Logger log = LoggerFactory.getLogger(PaxosEngine.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final long MAX_UNREAD_BYTES = 64 << 20;
+    private static final int ENTRIES_PER_WINDOW = 4;
     private static final long HOUSEKEEPING_MILLIS = 10_000;
 
     /** Opens the acceptor log. */
@@ -110,7 +111,7 @@ final class PaxosEngine implements ConsensusEngine {
 
     @Override
     public void open(ShardDescriptor shard, Start start) throws IOException {
-        PaxosSettings settings = PaxosProvider.settings(shard, node.electionTimeout());
+        PaxosSettings settings = withWindow(PaxosProvider.settings(shard, node.electionTimeout()));
         UUID id = shard.groupId();
         if (closed || groups.containsKey(id)) {
             throw new IOException("cannot open shard " + shard.shard() + ": "
@@ -129,6 +130,18 @@ final class PaxosEngine implements ConsensusEngine {
             }
             throw e;
         }
+    }
+
+    /** Each busy group may fill its window, so a node that is set up for many shards, with small entries, gets small windows. */
+    private PaxosSettings withWindow(PaxosSettings settings) {
+        return new PaxosSettings(
+                settings.electionTimeoutMillis(),
+                settings.stallTimeoutMillis(),
+                settings.maxOpenSlots(),
+                (int) Math.min(settings.windowBytes(), (long) ENTRIES_PER_WINDOW * node.maxPayloadBytes()),
+                settings.messageBytes(),
+                settings.dataShares(),
+                settings.codingThresholdBytes());
     }
 
     @Override
