@@ -21,6 +21,7 @@ final class Leadership {
     private volatile long readyEpoch = NONE;
 
     private PeerId lastLeader;
+    private boolean hasLed;
     private long pausedFor = NONE;
 
     Leadership(PeerId self, GroupListener listener) {
@@ -42,11 +43,17 @@ final class Leadership {
         return epoch == readyEpoch ? epoch : NONE;
     }
 
+    /** Returns true if the replica has led since it was opened. Idle followers may not have heard that it stepped down. */
+    boolean hasLed() {
+        return hasLed;
+    }
+
     void changed(View view) {
         boolean lost = elected != View.Status.FOLLOWER && view.status() == View.Status.FOLLOWER;
         PeerId leader = view.leader().orElse(null);
         boolean another = leader != null && !leader.equals(self) && !leader.equals(lastLeader);
         elected = view.status();
+        hasLed |= elected != View.Status.FOLLOWER;
         lastLeader = leader;
         if (lost || another) {
             listener.leaderLost();

@@ -322,7 +322,7 @@ final class ReplicaRunner {
         requests.abandon(why);
         proposals.failAfter(-1, RejectReason.UNAVAILABLE, why);
         if (peers != null) {
-            peers.cancel(leadership.status().leads());
+            peers.cancel(leadership.hasLed());
         }
         leadership.stop();
     }

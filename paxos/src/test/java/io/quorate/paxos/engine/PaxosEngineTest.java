@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.paxos.core.Entry;
 import io.quorate.paxos.core.Message;
-import io.quorate.paxos.engine.LocalNodes.Node;
+import io.quorate.paxos.engine.LinkedEngines.Node;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -40,17 +40,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PaxosEngineTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final List<Peer> THREE = List.of(LocalNodes.peer(1), LocalNodes.peer(2), LocalNodes.peer(3));
-    private static final ShardDescriptor SHARD = LocalNodes.shard("s", THREE);
+    private static final List<Peer> THREE =
+            List.of(LinkedEngines.peer(1), LinkedEngines.peer(2), LinkedEngines.peer(3));
+    private static final ShardDescriptor SHARD = LinkedEngines.shard("s", THREE);
 
     @TempDir
     Path root;
 
-    private LocalNodes nodes;
+    private LinkedEngines nodes;
 
     @BeforeEach
     void start() throws IOException {
-        nodes = new LocalNodes(root);
+        nodes = new LinkedEngines(root);
         for (Peer peer : THREE) {
             nodes.start(peer);
         }
@@ -153,6 +154,19 @@ class PaxosEngineTest {
     }
 
     @Test
+    void anIdleShardElectsAgainWhenAFormerLeaderClosesBeforeTheOthersKnowThatItSteppedDown() throws IOException {
+        Node first = bootstrap(SHARD);
+        append(SHARD, "a");
+        awaitEverywhere(SHARD, "a");
+        nodes.passes = packet -> packet.items().isEmpty() || !packet.from().equals(first.self());
+        first.replica(SHARD).group.setElectable(false);
+        await().until(() -> first.replica(SHARD).group.status() == Status.FOLLOWER);
+        first.engine.close(SHARD.groupId());
+        append(SHARD, "b");
+        assertThat(leader(SHARD).replica(SHARD).texts).containsExactly("a", "b");
+    }
+
+    @Test
     void aMemberBehindTheCompactedLogInstallsACheckpointAndRestartsFromIt() throws IOException {
         Node away = follower(bootstrap(SHARD));
         nodes.stop(away);
@@ -190,7 +204,7 @@ class PaxosEngineTest {
     void aMemberIsAddedPromotedRemovedDeletedAndAddedAgain() throws IOException {
         Membership members = bootstrap(SHARD).replica(SHARD).group.membership();
         append(SHARD, "a");
-        Node fourth = restart(LocalNodes.peer(4), SHARD);
+        Node fourth = restart(LinkedEngines.peer(4), SHARD);
         assertThat(fourth.replica(SHARD).group.peers()).isEmpty();
         assertThat(fateOf(members.put(fourth.peer, Set.of(THREE.get(0)), TIMEOUT)))
                 .isEqualTo(Fate.MEMBERS_CHANGED);
@@ -250,7 +264,7 @@ class PaxosEngineTest {
         List<CompletableFuture<Long>> hanging = new ArrayList<>();
         try {
             for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 2; i++) {
-                ShardDescriptor slow = LocalNodes.shard("slow" + i, THREE.subList(0, 1));
+                ShardDescriptor slow = LinkedEngines.shard("slow" + i, THREE.subList(0, 1));
                 RecordingReplica replica = bootstrap(slow).replica(slow);
                 replica.applies = text -> gate.join();
                 long before = replica.group.progress().committed();
@@ -272,7 +286,7 @@ class PaxosEngineTest {
     @Tag("integration")
     void idleShardsSendOnlyTheNodesPings() throws IOException {
         for (int i = 0; i < 5; i++) {
-            ShardDescriptor shard = LocalNodes.shard("idle" + i, THREE);
+            ShardDescriptor shard = LinkedEngines.shard("idle" + i, THREE);
             bootstrap(shard);
             append(shard, "a");
         }
@@ -285,6 +299,7 @@ class PaxosEngineTest {
     }
 
     @Test
+    @Tag("integration")
     void aNodeWithAWipedDiskIsNotCountedAsTheMemberThatItReplaces() throws IOException {
         Node leader = bootstrap(SHARD);
         Node wiped = follower(leader);
@@ -299,6 +314,7 @@ class PaxosEngineTest {
     }
 
     @Test
+    @Tag("integration")
     void aLeaderWithAFullDiskStopsAndRejoinsWhenThereIsRoom() throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
         nodes.stop(nodes.node(THREE.get(0)));

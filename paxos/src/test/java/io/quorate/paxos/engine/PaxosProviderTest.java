@@ -19,11 +19,11 @@ class PaxosProviderTest {
     private final EngineProvider provider = new PaxosProvider();
 
     private static List<Peer> voters(int count) {
-        return IntStream.rangeClosed(1, count).mapToObj(LocalNodes::peer).toList();
+        return IntStream.rangeClosed(1, count).mapToObj(LinkedEngines::peer).toList();
     }
 
     private static ShardDescriptor shard(int voters, String option, String value) {
-        return LocalNodes.shard("s", voters(voters))
+        return LinkedEngines.shard("s", voters(voters))
                 .withConsensus(Consensus.of("paxos").with(option, value));
     }
 
@@ -59,7 +59,7 @@ class PaxosProviderTest {
     @Test
     void aWitnessIsRefused() {
         List<Peer> members = new ArrayList<>(voters(2));
-        members.add(LocalNodes.peer(3).withRole(Role.WITNESS));
-        assertRefused(LocalNodes.shard("s", members), "does not support witnesses");
+        members.add(LinkedEngines.peer(3).withRole(Role.WITNESS));
+        assertRefused(LinkedEngines.shard("s", members), "does not support witnesses");
     }
 }

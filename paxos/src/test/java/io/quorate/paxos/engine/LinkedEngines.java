@@ -34,7 +34,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 
 /** Real engines on real files, which a thread connects in place of a network. */
-final class LocalNodes implements AutoCloseable {
+final class LinkedEngines implements AutoCloseable {
     private static final ClusterId CLUSTER = new ClusterId(new UUID(7, 7));
     private static final AcceptorLog.Limits SMALL_SEGMENTS =
             new AcceptorLog.Limits(4096, 1 << 20, Duration.ofSeconds(30));
@@ -46,7 +46,7 @@ final class LocalNodes implements AutoCloseable {
     private final Map<String, Node> running = new ConcurrentHashMap<>();
     private final ExecutorService network = Executors.newSingleThreadExecutor();
 
-    LocalNodes(Path root) {
+    LinkedEngines(Path root) {
         this.root = root;
     }
 
