@@ -52,7 +52,7 @@ public final class SeedRuns {
         List<Throwable> failures = new ArrayList<>();
         for (long seed = first; seed < first + seeds && failures.size() < MAX_FAILURES; seed++) {
             Simulator simulator = new Simulator(seed);
-            Optional<Throwable> failure = failureOf(simulator);
+            Optional<Throwable> failure = failureOf(model, simulator);
             if (failure.isPresent()) {
                 failures.add(failure.get());
                 reports.add(report(seed, simulator.now(), failure.get()));
@@ -73,8 +73,8 @@ public final class SeedRuns {
         }
     }
 
-    /** Runs the model once, and returns what it threw. */
-    public Optional<Throwable> failureOf(Simulator simulator) {
+    /** Runs a model once, and returns what it threw. */
+    public static Optional<Throwable> failureOf(Consumer<Simulator> model, Simulator simulator) {
         try {
             model.accept(simulator);
             return Optional.empty();
@@ -87,7 +87,7 @@ public final class SeedRuns {
     /** Runs one seed and returns its trace, which ends with the failure if there is one. */
     public List<String> traceOf(long seed) {
         List<String> lines = new ArrayList<>();
-        failureOf(new Simulator(seed, lines::add));
+        failureOf(model, new Simulator(seed, lines::add));
         return lines;
     }
 

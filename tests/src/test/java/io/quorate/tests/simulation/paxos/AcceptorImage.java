@@ -19,6 +19,7 @@ final class AcceptorImage {
     private final Set<Long> damaged = new HashSet<>();
     private AcceptorState state;
     private Registers checkpoint;
+    private Optional<AcceptorImage> lost = Optional.empty();
 
     AcceptorImage(AcceptorState state, Registers checkpoint) {
         this.state = state;
@@ -70,6 +71,18 @@ final class AcceptorImage {
         votes.clear();
         damaged.clear();
         checkpoint = Registers.EMPTY;
+    }
+
+    /** Deletes the replica of a peer that may still be a member. This too counts as a failure, so the checks keep what it held. */
+    void deleteByMistake() {
+        lost = Optional.of(new AcceptorImage(state, checkpoint));
+        lost.get().votes.putAll(votes);
+        delete();
+    }
+
+    /** Returns the disk as it was before {@link #deleteByMistake}. */
+    Optional<AcceptorImage> lost() {
+        return lost;
     }
 
     Recovered recover() {

@@ -110,9 +110,12 @@ final class DiskChecks {
     }
 
     private Optional<Entry> held(AcceptorImage image, long slot) {
-        return image.checkpoint().index() >= slot
+        Optional<Entry> current = image.checkpoint().index() >= slot
                 ? IN_CHECKPOINT
                 : image.vote(slot).filter(this::isChosen).map(Vote::entry);
+        return image.lost().isEmpty() || current.filter(Entry::isWhole).isPresent()
+                ? current
+                : held(image.lost().get(), slot).or(() -> current);
     }
 
     /** No majority may have another value as its highest vote, unless one of its members knows that the slot is committed. */
@@ -133,6 +136,7 @@ final class DiskChecks {
 
     private boolean overrules(AcceptorImage image, Vote rival) {
         return Math.max(image.state().committed(), image.checkpoint().index()) >= rival.slot()
+                || image.lost().filter(lost -> overrules(lost, rival)).isPresent()
                 || image.vote(rival.slot())
                         .filter(vote -> isChosen(vote) && vote.ballot().isAbove(rival.ballot()))
                         .isPresent();

@@ -3,6 +3,7 @@ package io.quorate.tests.simulation.paxos;
 import static io.quorate.tests.simulation.paxos.PaxosCluster.ELECTION_MILLIS;
 
 import io.quorate.paxos.core.Action;
+import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Entry;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.Vote;
@@ -11,18 +12,21 @@ import io.quorate.tests.simulation.Swarm;
 import io.quorate.tests.simulation.VirtualNetwork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
  * Injects one seed's subset of the faults: at random times, and just after the actions at which a fault is most likely to do harm.
- * Permanent loss stays within what a group must survive, which is one wiped disk or damage on one disk.
+ * Permanent loss stays within what a group must survive, which is the loss of one node's data.
  */
 final class FaultInjector {
     /** Faults that begin at one moment. Most of them end by themselves. */
     enum Fault {
         CRASH,
         CRASH_ALL,
+        /** Several leaders in a row crash during their first accepts, and each crash brings the previous leader back. */
+        LEADER_CHURN,
         REOPEN,
         PAUSE,
         CLOCK_JUMP,
@@ -34,8 +38,7 @@ final class FaultInjector {
         FULL_DISK,
         SLOW_APPLICATION,
         HALT,
-        UNELECTABLE,
-        PERMANENT_LOSS
+        UNELECTABLE
     }
 
     /** Actions after which a fault may strike the node that took them. */
@@ -50,16 +53,27 @@ final class FaultInjector {
         TAKE_OVER
     }
 
+    /** How the one node loses data. */
+    private enum Loss {
+        NONE,
+        WIPED_DISK,
+        DELETED_REPLICA,
+        DAMAGED_VOTES
+    }
+
     private final PaxosCluster cluster;
     private final Simulator simulator;
     private final Swarm<Fault> faults;
     private final Swarm<Moment> moments;
-    private final boolean wipes;
-    private final PaxosNode damagedNode;
+    private final Loss loss;
+    private final double aimedShare;
     private final int latencyMillis;
     private final int meanGapMillis;
     private long nextAimedAt;
-    private boolean wiped;
+    private int leadersToCrash;
+    private Ballot newestBallot = Ballot.ZERO;
+    private Optional<PaxosNode> crashedLeader = Optional.empty();
+    private Optional<PaxosNode> victim = Optional.empty();
     private boolean ended;
 
     FaultInjector(PaxosCluster cluster) {
@@ -67,14 +81,17 @@ final class FaultInjector {
         this.simulator = cluster.simulator();
         this.faults = new Swarm<>(simulator, Fault.class);
         this.moments = new Swarm<>(simulator, Moment.class);
-        this.wipes = simulator.chance(0.5);
-        this.damagedNode = cluster.nodes().get(simulator.between(0, 2));
+        this.loss = simulator.chance(0.4)
+                ? Loss.NONE
+                : simulator.pick(
+                        List.of(Loss.WIPED_DISK, Loss.DELETED_REPLICA, Loss.DAMAGED_VOTES, Loss.DAMAGED_VOTES));
+        this.aimedShare = simulator.oneOf(20, 80) / 100.0;
         this.latencyMillis = simulator.oneOf(1, 3, 8);
         this.meanGapMillis = simulator.oneOf(60, 150, 400);
     }
 
     boolean losesData() {
-        return faults.has(Fault.PERMANENT_LOSS);
+        return loss != Loss.NONE;
     }
 
     void begin() {
@@ -125,8 +142,17 @@ final class FaultInjector {
     }
 
     private void aim(PaxosNode node, Action action) {
-        if (!ended && simulator.now() >= nextAimedAt && isAimedAt(action) && simulator.chance(0.3)) {
-            nextAimedAt = simulator.now() + simulator.between(0, 2 * meanGapMillis);
+        if (action instanceof Action.Send send
+                && send.message() instanceof Message.Accept accept
+                && accept.ballot().isAbove(newestBallot)) {
+            newestBallot = accept.ballot();
+            if (leadersToCrash > 0) {
+                leadersToCrash--;
+                simulator.after(simulator.between(0, 3 * latencyMillis), () -> crashLeader(node));
+            }
+        }
+        if (!ended && simulator.now() >= nextAimedAt && isAimedAt(action) && simulator.chance(aimedShare)) {
+            nextAimedAt = simulator.now() + simulator.between(0, simulator.oneOf(10, 2 * meanGapMillis));
             simulator.after(simulator.between(0, 2 * latencyMillis), () -> strike(node));
         }
     }
@@ -153,6 +179,11 @@ final class FaultInjector {
                 simulator.trace(() -> "FAULT " + fault + " at " + node + " for " + millis + " ms");
                 inject(fault, node, millis);
             });
+            if (loss == Loss.DAMAGED_VOTES) {
+                damage(victim.orElse(node));
+            } else if (loss != Loss.NONE && victim.isEmpty() && simulator.chance(0.15)) {
+                erase(node);
+            }
         }
     }
 
@@ -160,6 +191,13 @@ final class FaultInjector {
         switch (fault) {
             case CRASH -> crash(node, millis);
             case CRASH_ALL -> cluster.nodes().forEach(each -> crash(each, simulator.between(1, millis)));
+            case LEADER_CHURN -> {
+                leadersToCrash = simulator.between(1, 3);
+                cluster.anyLeader().ifPresent(leader -> {
+                    cluster.write(leader);
+                    simulator.after(simulator.between(0, 4 * latencyMillis), () -> crashLeader(leader.node()));
+                });
+            }
             case REOPEN -> node.process().run(node::close);
             case PAUSE -> {
                 node.process().pause();
@@ -182,7 +220,7 @@ final class FaultInjector {
                 node.shell()
                         .ifPresent(replica ->
                                 during(millis, on -> replica.later(0, () -> replica.setElectable(!on || ended))));
-            case PERMANENT_LOSS -> loseData(node, millis);
+
             default -> throw new AssertionError("unhandled: " + fault);
         }
     }
@@ -195,6 +233,14 @@ final class FaultInjector {
     private void crash(PaxosNode node, int millis) {
         node.crash(simulator.chance(0.5));
         simulator.after(millis, node::start);
+    }
+
+    private void crashLeader(PaxosNode node) {
+        if (!ended) {
+            crashedLeader.ifPresent(PaxosNode::start);
+            crashedLeader = Optional.of(node);
+            crash(node, 3 * ELECTION_MILLIS);
+        }
     }
 
     private void isolate(PaxosNode node, int millis) {
@@ -220,16 +266,25 @@ final class FaultInjector {
         }
     }
 
-    private void loseData(PaxosNode node, int millis) {
-        if (!wipes) {
-            damagedNode.image().damage(damagedNode.image().lastSlot() - simulator.oneOf(0, 0, 1, 2, 5, 20));
-            if (simulator.chance(0.5)) {
-                crash(damagedNode, millis);
-            }
-        } else if (!wiped) {
-            wiped = true;
+    /** Damages a recent vote. The replica notices it at a restart, or when it loads the slot. */
+    private void damage(PaxosNode node) {
+        victim = Optional.of(node);
+        long slot = node.image().lastSlot() - simulator.oneOf(0, 0, 0, 1, 2, 5, 20);
+        simulator.trace(() -> "FAULT damages slot " + slot + " of " + node);
+        node.image().damage(slot);
+        if (simulator.chance(0.5)) {
+            crash(node, simulator.between(1, 30));
+        }
+    }
+
+    private void erase(PaxosNode node) {
+        victim = Optional.of(node);
+        if (loss == Loss.WIPED_DISK) {
             node.wipe();
-            simulator.after(millis, node::start);
+            simulator.after(simulator.between(1, 200), node::start);
+        } else {
+            simulator.count(Milestone.MEMBER_LOST_ITS_REPLICA);
+            node.loseReplica();
         }
     }
 }

@@ -20,6 +20,7 @@ enum Milestone {
     /** A peer was added again after its replica had been deleted. */
     REJOIN,
     WIPED_PEER_REMOVED,
+    MEMBER_LOST_ITS_REPLICA,
     TRANSFER,
     COMPACTION,
     CHECKPOINT_INSTALL,

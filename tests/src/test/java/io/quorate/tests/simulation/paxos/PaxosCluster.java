@@ -121,10 +121,15 @@ final class PaxosCluster {
         return open;
     }
 
-    /** Returns one of the replicas that believe that they lead. */
-    Optional<ReplicaShell> anyLeader() {
+    /** Returns the replicas that believe that they lead. */
+    List<ReplicaShell> leaders() {
         List<ReplicaShell> leaders = replicas();
         leaders.removeIf(replica -> !replica.application().isReady());
+        return leaders;
+    }
+
+    Optional<ReplicaShell> anyLeader() {
+        List<ReplicaShell> leaders = leaders();
         return leaders.isEmpty() ? Optional.empty() : Optional.of(simulator.pick(leaders));
     }
 
@@ -186,11 +191,12 @@ final class PaxosCluster {
     }
 
     private boolean isSettled() {
-        return members().stream().allMatch(node -> node.shell()
-                .filter(replica -> replica.isIdle()
-                        && !replica.application().isHalted()
-                        && replica.application().state().index() == log.last())
-                .isPresent());
+        return replicas().stream().noneMatch(ReplicaShell::hasOpenRequests)
+                && members().stream().allMatch(node -> node.shell()
+                        .filter(replica -> replica.core().isIdle()
+                                && !replica.application().isHalted()
+                                && replica.application().state().index() == log.last())
+                        .isPresent());
     }
 
     /** A halted replica continues only from another's checkpoint that is past the entry that it refused. */

@@ -146,6 +146,13 @@ final class PaxosNode implements PeerLiveness.Output {
         cluster.disks().checkWholeLog();
     }
 
+    /** Deletes the replica although the peer may be a member. A later tick opens it again, from its tombstone. */
+    void loseReplica() {
+        simulator.trace(() -> this + " loses its replica");
+        close();
+        image.deleteByMistake();
+    }
+
     /** Closes the replica while the node lives on. A later tick opens it again, once the disk takes writes. */
     void close() {
         if (shell.isPresent()) {

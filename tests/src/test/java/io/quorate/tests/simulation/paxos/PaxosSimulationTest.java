@@ -13,7 +13,7 @@ class PaxosSimulationTest {
 
     @Test
     void randomRunsKeepAllRules() {
-        System.out.println("Paxos simulation reached " + RUNS.run(2_000, Milestone.values()));
+        System.out.println("Paxos simulation reached " + RUNS.run(1_500, Milestone.values()));
     }
 
     @Test

@@ -53,22 +53,19 @@ public final class RandomPaxosRun implements Consumer<Simulator> {
     private static PaxosCluster.Layout layout(Simulator simulator, Swarm<Activity> activities) {
         int voters = simulator.oneOf(3, 5);
         int spares = activities.has(Activity.CHANGES_OF_MEMBERS) ? simulator.between(1, 2) : 0;
-        int dataShares = voters == 3 ? simulator.oneOf(0, 2) : simulator.oneOf(0, 2, 3);
+
+        boolean mixed = simulator.chance(0.2);
         Supplier<PaxosSettings> draw = () -> new PaxosSettings(
-                ELECTION_MILLIS,
+                mixed ? simulator.oneOf(60, 100, 100, 300) : ELECTION_MILLIS,
                 simulator.oneOf(3, 10) * ELECTION_MILLIS,
                 simulator.oneOf(1, 4, 16, 256),
                 simulator.oneOf(1, 400, 2_000, 1 << 20),
                 simulator.oneOf(1, 300, 1 << 20),
-                dataShares,
+                voters == 3 ? simulator.oneOf(0, 2) : simulator.oneOf(0, 2, 3),
                 simulator.oneOf(1, 32));
         PaxosSettings common = draw.get();
         return new PaxosCluster.Layout(
-                voters,
-                spares,
-                simulator.chance(0.1),
-                simulator.oneOf(0, 2, 10),
-                simulator.chance(0.2) ? draw : () -> common);
+                voters, spares, simulator.chance(0.1), simulator.oneOf(0, 2, 10), mixed ? draw : () -> common);
     }
 
     private static void startClients(PaxosCluster cluster, Swarm<Activity> activities) {

@@ -101,8 +101,12 @@ final class ReplicaApplication {
                 index >= request.acknowledgedBefore(),
                 () -> node + " confirmed a read at " + index + " that began after slot " + request.acknowledgedBefore()
                         + " was acknowledged");
-        confirmedReads.add(new ConfirmedRead(index, request));
-        serveReads();
+        // Any replica may serve the read, once it has applied the index.
+        ReplicaShell server = simulator.chance(0.5) ? shell : simulator.pick(cluster.replicas());
+        server.later(0, () -> {
+            server.application().confirmedReads.add(new ConfirmedRead(index, request));
+            server.application().serveReads();
+        });
     }
 
     void readFailed(long id) {

@@ -72,9 +72,8 @@ final class ReplicaShell {
         return application.isReady() && pausedBy.isEmpty();
     }
 
-    /** Returns true if the core needs no tick and no request is open. */
-    boolean isIdle() {
-        return core.isIdle() && changes.isEmpty() && application.isIdle();
+    boolean hasOpenRequests() {
+        return !changes.isEmpty() || !application.isIdle();
     }
 
     void close() {
