@@ -1,0 +1,62 @@
+package io.quorate.tests.simulation.paxos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.tests.simulation.BrokenRule;
+import io.quorate.tests.simulation.SeedRuns;
+import io.quorate.tests.simulation.Simulator;
+import io.quorate.tests.simulation.paxos.PatchedBuild.Patch;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The random runs, unchanged, must find each planted bug. */
+class PlantedPaxosBugsTest {
+    /** Any change of the core shifts what a seed does, so this is far more than a bug usually needs. */
+    private static final int MAX_SEEDS = 2_000;
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @EnumSource
+    void someSeedBreaksTheExpectedRuleAndPassesWithoutTheBug(PlantedBug bug) throws Exception {
+        Consumer<Simulator> withBug = PatchedBuild.randomRun(bug.patches, directory.resolve("with"));
+        OptionalLong seed = LongStream.range(0, MAX_SEEDS)
+                .filter(candidate -> SeedRuns.failureOf(withBug, new Simulator(candidate))
+                        .filter(failure -> failure instanceof BrokenRule broken
+                                && broken.rule().equals(bug.breaks.name()))
+                        .isPresent())
+                .findFirst();
+        assertThat(seed).as("a seed that breaks " + bug.breaks).isPresent();
+        System.out.println(bug + " breaks " + bug.breaks + " with seed " + seed.getAsLong());
+
+        List<Patch> preparation = bug.patches.subList(1, bug.patches.size());
+        Consumer<Simulator> withoutBug = preparation.isEmpty()
+                ? new RandomPaxosRun()
+                : PatchedBuild.randomRun(preparation, directory.resolve("without"));
+        assertThat(SeedRuns.failureOf(withoutBug, new Simulator(seed.getAsLong())))
+                .as("the failure of seed " + seed.getAsLong() + " without the bug")
+                .isEmpty();
+    }
+
+    @Test
+    void everyRuleHasABugThatBreaksIt() {
+        assertThat(Arrays.stream(PlantedBug.values()).map(bug -> bug.breaks)).contains(PaxosRule.values());
+    }
+
+    @Test
+    void aPatchThatNoLongerAppliesIsNamed() {
+        List<Patch> stale = List.of(Patch.ofCore("Acceptor", "noSuchMethod();", ""));
+        assertThatThrownBy(() -> PatchedBuild.randomRun(stale, directory))
+                .hasMessageContaining("the patch no longer applies: Acceptor.java has 'noSuchMethod();' 0 times");
+    }
+}
