@@ -93,7 +93,7 @@ public final class SeedRuns {
 
     private String report(long seed, long now, Throwable failure) {
         return "seed " + seed + " failed at " + now + " ms: "
-                + (failure instanceof BrokenRule ? failure.getMessage() : failure)
+                + (failure instanceof RuleViolation ? failure.getMessage() : failure)
                 + "\n  replay: mvn -B test -pl tests -am -Dtest='" + test
                 + "' -Dsurefire.failIfNoSpecifiedTests=false -Dquorate.seed=" + seed
                 + "\n  trace: " + writeTrace(seed);

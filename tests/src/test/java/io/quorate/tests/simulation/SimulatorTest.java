@@ -141,7 +141,8 @@ class SimulatorTest {
 
     @Test
     void aFailureNamesItsSeedAndTheCommandThatReplaysIt() {
-        SeedRuns runs = new SeedRuns("SimulatorTest#example", run -> BrokenRule.check(false, Kind.SEEN, () -> "why"));
+        SeedRuns runs =
+                new SeedRuns("SimulatorTest#example", run -> RuleViolation.check(false, Kind.SEEN, () -> "why"));
         assertThatThrownBy(() -> runs.run(7, 1, List.of()))
                 .hasMessageContaining("seed 7 failed at 0 ms: SEEN: why")
                 .hasMessageContaining("replay: mvn -B test -pl tests -am -Dtest='SimulatorTest#example'"

@@ -1,6 +1,6 @@
 package io.quorate.tests.simulation.paxos;
 
-import io.quorate.tests.simulation.BrokenRule;
+import io.quorate.tests.simulation.RuleViolation;
 import java.util.function.Supplier;
 
 /** What every run must keep. The last three are checked after the faults have ended, the others after each event. */
@@ -33,6 +33,6 @@ enum PaxosRule {
     LINEARIZABLE;
 
     void check(boolean holds, Supplier<String> detail) {
-        BrokenRule.check(holds, this, detail);
+        RuleViolation.check(holds, this, detail);
     }
 }

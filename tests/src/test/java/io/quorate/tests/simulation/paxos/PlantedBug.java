@@ -31,7 +31,7 @@ enum PlantedBug {
     GAP_FILLED_WITHOUT_PHASE_ONE(
             PaxosRule.ONE_VALUE_PER_SLOT,
             ofCore(
-                    "Candidacy",
+                    "PhaseOne",
                     "votes.getOrDefault(slot, List.of())",
                     "slot > log.last() ? List.of() : votes.getOrDefault(slot, List.of())")),
 
@@ -52,7 +52,7 @@ enum PlantedBug {
      */
     SHARES_GROUPED_BY_BALLOT(
             PaxosRule.ONE_VALUE_PER_SLOT,
-            ofCore("Candidacy", "isSameValue(vote, highest)", "vote.ballot().equals(highest.ballot())"),
+            ofCore("PhaseOne", "isSameValue(vote, highest)", "vote.ballot().equals(highest.ballot())"),
             ofCore("Leadership", "place(entry, List.of()));", """
                     place(entry, entry instanceof Entry.Payload payload && replication.last() < log.last()
                             && log.vote(replication.last() + 1).entry() instanceof Entry.Share own
@@ -67,7 +67,7 @@ enum PlantedBug {
             PaxosRule.PROMISE_NEVER_FALLS,
             ofCore("Acceptor", "promised = recovered.state().promised();", "promised = Ballot.ZERO;")),
 
-    DAMAGE_TAKEN_FOR_NO_VOTE(PaxosRule.ONE_VALUE_PER_SLOT, ofCore("Candidacy", "answer.damaged.add(vote.slot());", "")),
+    DAMAGE_TAKEN_FOR_NO_VOTE(PaxosRule.ONE_VALUE_PER_SLOT, ofCore("PhaseOne", "answer.damaged.add(vote.slot());", "")),
 
     MEMBERS_CHANGED_WITH_ONLY_SHARES(
             PaxosRule.CHOSEN_IS_NEVER_LOST, ofCore("Changes", "planned.neededWhole = leadership.suspendCoding();", "")),

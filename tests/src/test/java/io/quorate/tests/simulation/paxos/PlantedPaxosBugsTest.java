@@ -3,7 +3,7 @@ package io.quorate.tests.simulation.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.tests.simulation.BrokenRule;
+import io.quorate.tests.simulation.RuleViolation;
 import io.quorate.tests.simulation.SeedRuns;
 import io.quorate.tests.simulation.Simulator;
 import io.quorate.tests.simulation.paxos.PatchedBuild.Patch;
@@ -32,7 +32,7 @@ class PlantedPaxosBugsTest {
         Consumer<Simulator> withBug = PatchedBuild.randomRun(bug.patches, directory.resolve("with"));
         OptionalLong seed = LongStream.range(0, MAX_SEEDS)
                 .filter(candidate -> SeedRuns.failureOf(withBug, new Simulator(candidate))
-                        .filter(failure -> failure instanceof BrokenRule broken
+                        .filter(failure -> failure instanceof RuleViolation broken
                                 && broken.rule().equals(bug.breaks.name()))
                         .isPresent())
                 .findFirst();

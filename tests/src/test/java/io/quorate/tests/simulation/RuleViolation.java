@@ -3,12 +3,12 @@ package io.quorate.tests.simulation;
 import java.util.function.Supplier;
 
 /** A run has broken a named rule. Tests of planted bugs compare the name. */
-public final class BrokenRule extends AssertionError {
+public final class RuleViolation extends AssertionError {
     private static final long serialVersionUID = 1L;
 
     private final String rule;
 
-    public BrokenRule(Enum<?> rule, String detail) {
+    public RuleViolation(Enum<?> rule, String detail) {
         super(rule + ": " + detail);
         this.rule = rule.name();
     }
@@ -16,7 +16,7 @@ public final class BrokenRule extends AssertionError {
     /** Throws unless the condition holds. */
     public static void check(boolean holds, Enum<?> rule, Supplier<String> detail) {
         if (!holds) {
-            throw new BrokenRule(rule, detail.get());
+            throw new RuleViolation(rule, detail.get());
         }
     }
 
