@@ -1,0 +1,190 @@
+package io.quorate.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.admin.EngineChecks;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.logapp.LogApplication;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.service.AdminService;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.plan.Step;
+import io.quorate.topology.plan.Topology;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Choosing a shard's engine on a new cluster of two nodes. The engine {@code solo} refuses a second member. */
+@Tag("integration")
+class ShardEnginesTest {
+    private static final Consensus SOLO = Consensus.of("solo");
+    private static final ShardId ALONE = new ShardId("alone");
+    private static final ShardId NEVER = new ShardId("never");
+    private static final NodeId N1 = new NodeId("n1");
+    private static final NodeId N2 = new NodeId("n2");
+
+    private static Nodes nodes;
+    private static ClusterAdmin admin;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        nodes = new Nodes(directory, node -> new LogApplication());
+        nodes.start("n1");
+        nodes.start("n2");
+        admin = nodes.admin();
+        admin.init(1);
+        admin.createShard(ALONE, LogApplication.NAME, List.of(N1), 1, SOLO);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        admin.close();
+        nodes.close();
+    }
+
+    private static void assertRefused(String error, ThrowingCallable call, String... why) {
+        assertThatThrownBy(call).isInstanceOfSatisfying(AdminException.class, refusal -> {
+            assertThat(refusal.error()).as(refusal.getMessage()).isEqualTo(error);
+            assertThat(refusal.getMessage()).contains(why);
+        });
+        assertThat(admin.shards().findValuesAsText("shard")).doesNotContain(NEVER.value());
+    }
+
+    private static Step.Create creation(ShardId shard, Map<NodeId, Role> members) {
+        return new Step.Create(
+                shard, new Topology.Shard(Optional.empty(), false, 1, members, Optional.empty(), Optional.of(SOLO)));
+    }
+
+    @Test
+    void theShardServesAndEveryViewNamesItsEngine() {
+        try (QuorateClient client = nodes.client()) {
+            assertThat(client.shard(ALONE).appendAndWait(Bytes.utf8("entry")))
+                    .isInstanceOf(AppendOutcome.Committed.class);
+        }
+        assertThat(admin.find(ALONE).consensus()).isEqualTo(SOLO);
+        assertThat(admin.leader(ALONE).path("consensus").asText()).isEqualTo("solo");
+        assertThat(admin.topology().look().topology().shards().get(ALONE).consensus())
+                .contains(SOLO);
+        assertThat(admin.find(ShardId.METADATA).consensus()).isEqualTo(Consensus.RAFT);
+    }
+
+    @Test
+    void aCreationIsRepeatedOnlyWithTheSameEngine() {
+        assertThat(admin.createShard(ALONE, LogApplication.NAME, List.of(), 1, SOLO)
+                        .at("/descriptor/consensus")
+                        .asText())
+                .isEqualTo("solo");
+        assertRefused("EXISTS", () -> admin.createShard(ALONE, LogApplication.NAME, List.of(), 1), "engine solo");
+        assertRefused("EXISTS", () -> admin.createShard(ShardId.METADATA, "kv", List.of(), 1, SOLO), "engine raft");
+    }
+
+    @Test
+    void whatAMemberCannotRunIsRefusedBeforeItIsRecorded() {
+        assertRefused(
+                "REFUSED",
+                () -> admin.createShard(NEVER, "kv", List.of(N2), 1, Consensus.of("zab")),
+                "node n2",
+                "'zab'",
+                "solo");
+        assertRefused("REFUSED", () -> admin.createStandby(NEVER, "kv", List.of(), 2, SOLO), "'solo'");
+        assertRefused(
+                "INVALID",
+                () -> admin.createShard(NEVER, "kv", List.of(), 1, Consensus.RAFT.with(Consensus.CODING, "2")),
+                "takes no options");
+    }
+
+    @Test
+    void aPeerThatTheEngineRefusesGetsNoReplica() {
+        assertRefused("REFUSED", () -> admin.addPeer(ALONE, nodes.address("n2"), true), "node n2 cannot run", "'solo'");
+        assertThat(nodes.node("n2").host().orElseThrow().find(ALONE)).isEmpty();
+    }
+
+    @Test
+    void aPlanIsCheckedWithTheMembersThatItsLaterStepsAdd() {
+        List<Step> steps = List.of(
+                creation(NEVER, Map.of(N1, Role.VOTER, N2, Role.OBSERVER)), new Step.Add(NEVER, N2, Role.OBSERVER));
+        assertRefused("REFUSED", () -> admin.topology().apply(steps, step -> {}), "'solo'");
+
+        ShardId planned = new ShardId("planned");
+        admin.topology().apply(List.of(creation(planned, Map.of(N2, Role.VOTER))), step -> {});
+        assertThat(admin.find(planned).consensus()).isEqualTo(SOLO);
+    }
+
+    @Test
+    void aNodeThatDoesNotKnowTheQuestionLacksTheEngine() throws IOException {
+        Server old = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new AdminService((operation, json, principal) ->
+                        CompletableFuture.failedFuture(new AdminException("UNKNOWN_OPERATION", operation))))
+                .build()
+                .start();
+        String address = "127.0.0.1:" + old.getPort();
+        try (ClusterCalls calls =
+                new ClusterCalls(nodes.addresses(), Optional.empty(), Nodes.PATIENCE, Nodes.PATIENCE, line -> {})) {
+            assertRefused("REFUSED", () -> admin.addPeer(ALONE, address, true), address, "'solo'", "only Raft");
+            ShardDescriptor shard = admin.find(ALONE);
+            ShardDescriptor there =
+                    shard.withPeers(List.of(new Peer(shard.peers().get(0).id(), address, Role.VOTER)));
+            assertRefused("REFUSED", () -> new EngineChecks(calls).checkMembers(there, calls.deadline()), "only Raft");
+        } finally {
+            old.shutdownNow();
+        }
+    }
+
+    /** Such a command drops the engine from the descriptor that it sends. */
+    @Test
+    void aCommandOfTheFirstReleaseCannotAddAPeerAndItsReplicaIsReplaced() {
+        ShardId shard = new ShardId("stray");
+        Consensus paxos = Consensus.of("paxos");
+        admin.createShard(shard, "kv", List.of(N1), 1, paxos);
+        ShardDescriptor real = admin.find(shard);
+        Peer peer = new Peer(nodes.node("n2").identity().peer(), nodes.address("n2"), Role.OBSERVER);
+        try (AdminClient raw = new AdminClient(Optional.empty())) {
+            raw.call(
+                    peer.address(),
+                    "shard.open",
+                    DescriptorJson.opening(real.withConsensus(Consensus.RAFT), false),
+                    Nodes.PATIENCE);
+            ObjectNode put = DescriptorJson.object().put("shard", shard.value());
+            put.set("peer", DescriptorJson.write(peer));
+            assertRefused(
+                    "REFUSED",
+                    () -> raw.call(nodes.address("n1"), "peer.put", put, Nodes.PATIENCE),
+                    "newer 'quorate' command");
+        }
+        admin.addPeer(shard, peer.address(), true);
+        assertThat(nodes.node("n2")
+                        .host()
+                        .orElseThrow()
+                        .find(shard)
+                        .orElseThrow()
+                        .descriptor()
+                        .consensus())
+                .isEqualTo(paxos);
+    }
+}
