@@ -11,6 +11,9 @@ import java.util.Optional;
  * configuration have the log, with full copies of all coded slots. The change succeeds when that configuration has committed an entry.
  */
 final class Changes {
+    /** How long a transfer waits for an unreachable target before it has paused proposals, in election timeouts. */
+    private static final int UNREACHABLE_TIMEOUTS = 4;
+
     private enum Stage {
         /** Nothing is to change, but that is only certain if this replica still leads. */
         CONFIRMING,
@@ -154,7 +157,10 @@ final class Changes {
     }
 
     private void continueAsLeader() {
-        if (request.stage == Stage.CONFIRMING && request.leadership.reads.isConfirmed(request.probe)) {
+        if (request.isTransfer && isTargetLost()) {
+            Fate fate = request.stage == Stage.HANDED_OVER ? Fate.INDETERMINATE : Fate.PASSING;
+            fail(fate, request.subject + " cannot be reached, so it did not take over");
+        } else if (request.stage == Stage.CONFIRMING && request.leadership.reads.isConfirmed(request.probe)) {
             finish(Optional.empty());
         } else if (request.stage == Stage.CATCHING_UP) {
             pauseIfCaughtUp();
@@ -163,12 +169,23 @@ final class Changes {
         }
     }
 
+    private boolean isTargetLost() {
+        long grace = request.stage == Stage.CATCHING_UP ? UNREACHABLE_TIMEOUTS : 0;
+        return !context.reaches(request.subject)
+                && context.elapsed(request.startedAt, grace * context.settings.electionTimeoutMillis());
+    }
+
     private void pauseIfCaughtUp() {
         if (request.isTransfer && subject().answered && !subject().electable) {
             fail(Fate.REFUSED, request.subject + " cannot lead now: it is halted or not electable");
         } else if (isSubjectCaughtUp() && (request.isTransfer || request.next.hasMajority(this::isCaughtUp))) {
             request.stage = Stage.PAUSING;
             context.emit(new Action.Pause(request.id));
+            if (request.isTransfer) {
+                // Writers wait from here on, so a target that hangs gets no more than the stall timeout.
+                long limit = context.now - request.startedAt + context.settings.stallTimeoutMillis();
+                request.timeoutMillis = Math.min(request.timeoutMillis, limit);
+            }
         }
     }
 

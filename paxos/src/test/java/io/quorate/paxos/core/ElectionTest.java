@@ -229,6 +229,34 @@ class ElectionTest {
         group.assertRunningNodesHave("a");
     }
 
+    private void beginTransferThatTheTargetIgnores() {
+        group.loses = envelope -> envelope.message() instanceof Message.TakeOver;
+        group.node(0)
+                .replica
+                .change(group.now, 1, new Change.Transfer(group.node(2).id()), 1000 * TIMEOUT);
+        group.settle();
+        assertThat(group.node(0).emitted(Action.Pause.class)).hasSize(1);
+        assertThat(group.node(0).emitted(Action.Finished.class)).isEmpty();
+    }
+
+    @Test
+    void aTransferEndsItsPauseAtOnceIfTheTargetBecomesUnreachable() {
+        beginTransferThatTheTargetIgnores();
+        group.crash(group.node(2));
+
+        assertThat(group.node(0).emitted(Action.Finished.class)).hasSize(1);
+        assertThat(group.leader()).isSameAs(group.node(0));
+    }
+
+    @Test
+    void aTransferEndsItsPauseAtTheStallTimeoutIfTheTargetHangs() {
+        beginTransferThatTheTargetIgnores();
+        group.run(group.settings.stallTimeoutMillis());
+
+        assertThat(group.node(0).emitted(Action.Finished.class)).hasSize(1);
+        assertThat(group.leader()).isSameAs(group.node(0));
+    }
+
     @Test
     void aTransferToAReplicaThatIsNotElectableIsRefused() {
         group.node(2).replica.setElectable(group.now, false);
