@@ -168,6 +168,9 @@ final class Roles {
         if (leadership != null) {
             if (leadership.ballot.equals(request.ballot()) && leadership.couldBeElectedWithout(from)) {
                 beginCandidacy(true);
+            } else if (leadership.ballot.equals(request.ballot())) {
+                // An idle follower may have become electable since its last answer.
+                leadership.replication.pollAfresh();
             }
             return;
         }

@@ -177,6 +177,20 @@ class RecoveryTest {
     }
 
     @Test
+    void aVoterRegainsItsVoteAlthoughTheLeaderMissedThatAnotherIsElectableAgain() {
+        second.replica.setElectable(group.now, false);
+        deleteAndJoin(third);
+        group.runOut();
+        group.loses = envelope -> true;
+        second.replica.setElectable(group.now, true);
+        group.settle();
+        group.loses = envelope -> false;
+        group.runOut();
+
+        assertThat(third.replica.problem()).isEmpty();
+    }
+
+    @Test
     void aLeaderKeepsItsBallotIfItNeedsTheVoterThatDeletedItsLog() {
         deleteAndJoin(third);
         group.crash(second);
