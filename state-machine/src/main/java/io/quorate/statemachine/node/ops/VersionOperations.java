@@ -54,6 +54,9 @@ public final class VersionOperations {
         boolean dryRun = arguments.path("dryRun").asBoolean(false);
         if (!dryRun && (changes || !survey.objections(wanted).isEmpty())) {
             answer.put("lsn", committed(shard.raiseVersions(wanted, timeout).join(), "the versions were raised"));
+        } else if (!dryRun) {
+            // Nothing is written, as for the metadata shard of a new cluster: the versions are in force at this LSN already.
+            answer.put("lsn", shard.status().applied().value());
         }
         return answer.put("raised", changes && !dryRun);
     }
