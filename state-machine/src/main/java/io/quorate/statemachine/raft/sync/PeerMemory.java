@@ -23,6 +23,10 @@ public record PeerMemory(VoteRecord vote, long lastTerm, long lastIndex) {
         }
     }
 
+    public boolean isLost() {
+        return lastTerm == Long.MAX_VALUE;
+    }
+
     /** What is to be remembered of two stays in the group. */
     public PeerMemory and(PeerMemory other) {
         VoteRecord later = vote.mayFollow(other.vote) ? vote : other.vote;

@@ -1,7 +1,8 @@
-package io.quorate.statemachine.shard.apply;
+package io.quorate.statemachine.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ class CheckpointStorageTest {
         Path moved = directory.resolve("inner").resolve("d".repeat(199));
         Files.move(moved, outer.resolve("x"));
         try {
-            CheckpointStorage storage = new CheckpointStorage(directory);
+            RatisCheckpoints storage = new RatisCheckpoints(new CheckpointStorage(directory));
             assertThatThrownBy(storage::reload).isInstanceOf(IOException.class);
         } finally {
             Files.move(outer.resolve("x"), moved); // else nobody could delete it
