@@ -35,6 +35,8 @@ class OptionValuesTest {
             Map.entry("--nodes", NAMES),
             Map.entry("--without", NAMES),
             Map.entry("--replicas", COUNTS),
+            Map.entry("--consensus", List.of("a_b", "-a", "")),
+            Map.entry("--coding", COUNTS),
             Map.entry("--application", List.of("")),
             Map.entry("--apply-version", COUNTS),
             Map.entry("--lsn", List.of("0", "-1", "x", "")),
