@@ -55,7 +55,7 @@ public final class VersionOperations {
         if (!dryRun && (changes || !survey.objections(wanted).isEmpty())) {
             answer.put("lsn", committed(shard.raiseVersions(wanted, timeout).join(), "the versions were raised"));
         } else if (!dryRun) {
-            // Nothing is written, as for the metadata shard of a new cluster: the versions are in force at this LSN already.
+            // Nothing is written: the versions are already in force at this LSN, as in a new metadata shard.
             answer.put("lsn", shard.status().applied().value());
         }
         return answer.put("raised", changes && !dryRun);
