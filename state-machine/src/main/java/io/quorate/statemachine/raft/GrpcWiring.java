@@ -35,7 +35,7 @@ public final class GrpcWiring {
 
     /**
      * gRPC cancels a call once the call ends during which it was made. What a node asks of others is shared by many who wait
-     * ({@link io.quorate.statemachine.concurrent.SharedRounds}), or goes on behind an answer: it must outlive that call.
+     * ({@link io.quorate.statemachine.concurrent.SharedRounds}), or continues after an answer: it must outlive that call.
      */
     private static final ClientInterceptor DETACHED = new ClientInterceptor() {
         @Override

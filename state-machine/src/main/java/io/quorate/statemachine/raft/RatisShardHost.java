@@ -78,7 +78,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 address -> GrpcWiring.connect(address, config.tls()));
     }
 
-    /** The host behind this facade, for the node's own operations; not stable. */
+    /** The host that this facade wraps, for the node's own operations; not stable. */
     public ShardHost shards() {
         return host;
     }
@@ -127,7 +127,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * Learns what was decided on an entry, durably, and goes on where the replica was parked at it. May be repeated; a node that
      * does not serve the shard yet keeps it for when it does.
      *
-     * @throws io.quorate.statemachine.shard.apply.SkipRefusedException if the entry was applied here although it is to be skipped; the replica is parked for good
+     * @throws io.quorate.statemachine.shard.apply.SkipRefusedException if the entry was applied here although it is to be skipped; the replica halts permanently
      */
     public void settleEntry(UUID group, EntryMark mark) throws IOException {
         host.settleEntry(

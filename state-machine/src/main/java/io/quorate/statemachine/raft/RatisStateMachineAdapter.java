@@ -191,7 +191,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
         if (failure.isPresent() && !health.isParked()) {
             driver.halt(
                     index,
-                    failure.get()); // or the log could be cut behind it, the only place that has the configuration
+                    failure.get()); // or the log could be purged past it, the only place that has the configuration
         }
         int voters = configuration.getPeersCount();
         int observers = configuration.getListenersCount();

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the election timeout of a follower anew. Ratis does so at each request of the leader ({@code RaftServerImpl.updateLastRpcTime},
+ * Restarts the election timeout of a follower. Ratis does so at each request of the leader ({@code RaftServerImpl.updateLastRpcTime},
  * 3.3.0) and has no public way to it but such a request, which takes the group's lock, a message and a thread.
  */
 public final class ElectionTimeout {

@@ -69,7 +69,7 @@ final class GatheredEntries {
         this.nanoTime = nanoTime;
     }
 
-    /** What was gathered is not in the store, and will not be: whoever submitted it goes by what the engine said. */
+    /** What was gathered is not in the store, and will not be: its submitter relies on what the engine said. */
     void clear() {
         bytes = 0;
         while (!unanswered.isEmpty()) {

@@ -30,7 +30,7 @@ public final class PreloadTable {
         this.disk = disk;
     }
 
-    /** One that is under way goes on; one that failed begins anew, as does one behind a restart. */
+    /** A running preload continues. After a failure or a restart, it begins again. */
     void begin(ShardDescriptor descriptor) throws IOException {
         UUID group = descriptor.groupId();
         Preload before = open.get(group);

@@ -151,7 +151,7 @@ final class ShardLives {
             ShardFile file = files.get(shard.groupId());
             ConsensusEngine engine = engine(shard);
             if (!engine.holds(shard.groupId())) {
-                continue; // CREATING: whoever creates it asks again
+                continue; // CREATING: its creator asks again
             }
             if (!served.containsKey(shard.groupId())) {
                 addGroup(file);
@@ -188,7 +188,7 @@ final class ShardLives {
         }
     }
 
-    /** Closes a shard's group and answers whoever waits for it. */
+    /** Closes a shard's group and answers the callers that wait for it. */
     private void close(UUID group, Served hosted) throws IOException {
         hosted.shard().close();
         engine(hosted.shard().descriptor()).close(group);

@@ -273,7 +273,7 @@ public final class ShardAppends {
         batcher.close();
     }
 
-    /** After the group closed: answers whoever still waits. */
+    /** After the group closed: answers the callers that still wait. */
     public void abandon() {
         batcher.abandon();
         concerns.close();
