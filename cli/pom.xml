@@ -20,6 +20,7 @@
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-gossip</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-archive-s3</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

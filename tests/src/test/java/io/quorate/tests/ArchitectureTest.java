@@ -40,6 +40,9 @@ class ArchitectureTest {
         "io.quorate.wal.ship..",
         "io.quorate.wal.stripe",
         "io.quorate.paxos.core..",
+        "io.quorate.gossip.swim..",
+        "io.quorate.gossip.replication..",
+        "io.quorate.gossip.conflict..",
         "io.quorate.statemachine.app..",
         "io.quorate.statemachine.replica..",
         "io.quorate.statemachine.wire..",
@@ -73,6 +76,8 @@ class ArchitectureTest {
             .definedBy("io.quorate.wal..")
             .optionalLayer("paxos")
             .definedBy("io.quorate.paxos..")
+            .optionalLayer("gossip")
+            .definedBy("io.quorate.gossip..")
             .layer("archive-s3")
             .definedBy("io.quorate.archive.s3..")
             .layer("state-machine")
@@ -88,8 +93,10 @@ class ArchitectureTest {
             .whereLayer("state-machine")
             .mayOnlyBeAccessedByLayers("cli", "tests")
             .whereLayer("wal")
-            .mayOnlyBeAccessedByLayers("paxos", "archive-s3", "state-machine", "cli", "tests")
+            .mayOnlyBeAccessedByLayers("paxos", "gossip", "archive-s3", "state-machine", "cli", "tests")
             .whereLayer("paxos")
+            .mayNotBeAccessedByAnyLayer()
+            .whereLayer("gossip")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("archive-s3")
             .mayOnlyBeAccessedByLayers("cli");
