@@ -14,6 +14,9 @@ public record Consensus(String engine, Map<String, String> options) {
     /** The default, and the engine of every shard that does not name one. */
     public static final Consensus RAFT = of("raft");
 
+    /** The engine in which every replica takes writes, and all converge afterwards. */
+    public static final Consensus GOSSIP = of("gossip");
+
     /** The option that gives the number of data shares into which an engine with erasure coding splits an entry. */
     public static final String CODING = "coding";
 
@@ -48,6 +51,11 @@ public record Consensus(String engine, Map<String, String> options) {
                     + "; choose an engine that has them");
         }
         return this;
+    }
+
+    /** Returns true if every replica takes writes, so that the shard has neither a leader nor one order of all entries. */
+    public boolean isMultiMaster() {
+        return engine.equals(GOSSIP.engine);
     }
 
     @Override

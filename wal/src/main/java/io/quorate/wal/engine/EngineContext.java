@@ -28,4 +28,12 @@ public interface EngineContext {
      * GroupListener#restore} before anything else. The node may query the group from this call on.
      */
     GroupListener attach(ShardDescriptor shard, ConsensusGroup group);
+
+    /**
+     * As {@link #attach}, for an engine in which every replica takes writes. The engine calls {@link
+     * ReplicaStore#restore} next.
+     */
+    default ReplicaStore attachMultiMaster(ShardDescriptor shard, MultiMasterGroup group) {
+        throw new UnsupportedOperationException("this node cannot host the multi-master shard " + shard.shard());
+    }
 }

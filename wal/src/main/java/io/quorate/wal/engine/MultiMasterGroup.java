@@ -1,0 +1,83 @@
+package io.quorate.wal.engine;
+
+import io.quorate.topology.Peer;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Membership;
+import io.quorate.wal.log.WriteConcern;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * One replica of a shard in which every replica takes writes: the counterpart of {@link ConsensusGroup} for an engine without a leader
+ * or a total order. Such an engine also interprets the commands, because it has to resolve their conflicts. Thread-safe; only {@link
+ * #query}, {@link #digest} and {@link #checkpoint} block.
+ */
+public interface MultiMasterGroup {
+    /** Receives the outcome of each command of a {@link #write} once, on any thread. Must not block. */
+    @FunctionalInterface
+    interface Outcomes {
+        /** The position is that of the command in its list, from 0. */
+        void completed(int position, AppendOutcome outcome);
+    }
+
+    /**
+     * How far a replica is. Entries are counted over all origins, so equal counts do not imply equal states.
+     *
+     * @param peers the configured replicas; none while this one waits to be added
+     * @param applied the entries that were applied here
+     * @param known the entries that some replica is known to have
+     * @param receivedBytes the bytes received so far of a checkpoint that is on its way here
+     * @param problem what is wrong with this replica, in words for an operator
+     */
+    record Progress(List<Peer> peers, long applied, long known, long receivedBytes, Optional<String> problem) {
+        public Progress {
+            peers = List.copyOf(peers);
+        }
+    }
+
+    /**
+     * A fingerprint that is equal on replicas that have applied the same entries.
+     *
+     * @param applied as in {@link Progress}
+     * @param sha256 64 hexadecimal digits
+     * @param keys the number of keys that have a value
+     */
+    record Fingerprint(long applied, String sha256, long keys) {}
+
+    Progress progress();
+
+    /**
+     * Logs and applies commands in their order. A command that is sent twice is applied twice. The LSN of a {@code Committed} outcome is
+     * the command's sequence number at this replica, and {@code missing} names the replicas that had not confirmed it at the timeout.
+     */
+    void write(List<Bytes> commands, WriteConcern concern, Duration timeout, Outcomes outcomes);
+
+    /**
+     * Completes when this replica has applied all that the query's session token covers.
+     *
+     * @return fails with {@link io.quorate.wal.log.ReadUnavailableException} after the timeout
+     * @throws IllegalArgumentException if the query is malformed
+     */
+    CompletableFuture<Void> awaitSession(Bytes query, Duration timeout);
+
+    /** Answers a query from the current state. */
+    Bytes query(Bytes query);
+
+    /** Reads the whole state. */
+    Fingerprint digest();
+
+    /** Writes a checkpoint, then deletes the part of the logs that it covers and that all replicas have. */
+    void checkpoint() throws IOException;
+
+    /** Any replica can change the members. There is no leadership to transfer. */
+    Membership membership();
+
+    /** Returns the engine's own metrics by name, such as {@code gossip.log.bytes}. */
+    Map<String, LongSupplier> gauges();
+}
