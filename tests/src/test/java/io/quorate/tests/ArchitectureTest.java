@@ -36,6 +36,8 @@ class ArchitectureTest {
         "io.quorate.topology..",
         "io.quorate.wal.log..",
         "io.quorate.wal.apply..",
+        "io.quorate.wal.codec..",
+        "io.quorate.wal.merge..",
         "io.quorate.wal.slot..",
         "io.quorate.wal.ship..",
         "io.quorate.wal.stripe",

@@ -46,7 +46,7 @@ final class EngineThreads {
         return (System.nanoTime() - originNanos) / 1_000_000;
     }
 
-    /** Returns the pool of the {@linkplain EventLoop event loops}, on which nothing may block. */
+    /** Returns the pool of the {@linkplain io.quorate.wal.engine.EventLoop event loops}, on which nothing may block. */
     Executor loops() {
         return loops;
     }

@@ -1,5 +1,7 @@
 package io.quorate.paxos.engine;
 
+import io.quorate.wal.engine.EventLoop;
+
 import io.quorate.paxos.core.Action;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.PaxosReplica;

@@ -1,5 +1,8 @@
 package io.quorate.paxos.wire;
 
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.codec.Decoder;
+
 import static io.quorate.paxos.wire.ValueCodec.readBallot;
 
 import io.quorate.paxos.core.Ballot;

@@ -1,5 +1,8 @@
 package io.quorate.paxos.wire;
 
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.codec.Decoder;
+
 import io.quorate.paxos.core.Entry;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.Ping;

@@ -1,5 +1,8 @@
 package io.quorate.paxos.wire;
 
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.codec.Decoder;
+
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Cut;

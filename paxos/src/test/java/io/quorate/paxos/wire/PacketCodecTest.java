@@ -1,5 +1,8 @@
 package io.quorate.paxos.wire;
 
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.codec.Decoder;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,4 +1,4 @@
-package io.quorate.paxos.engine;
+package io.quorate.wal.engine;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * do, so a caller may lend its thread to an idle loop. It is kept for a few tasks at most, and the pool runs the rest. Tasks must not
  * block. Thread-safe.
  */
-final class EventLoop {
+public final class EventLoop {
     private static final int TASKS_PER_CALLER = 8;
     private static final int TASKS_PER_POOL_TURN = 64;
     private static final Object SCHEDULED = new Object();
@@ -21,12 +21,12 @@ final class EventLoop {
     /** The thread that runs the tasks, {@link #SCHEDULED} while they wait for the pool, or null. */
     private final AtomicReference<Object> owner = new AtomicReference<>();
 
-    EventLoop(Executor pool) {
+    public EventLoop(Executor pool) {
         this.pool = pool;
     }
 
     /** Runs a task on this thread if the loop is idle. The caller must hold no lock that a task might need. */
-    void run(Runnable task) {
+    public void run(Runnable task) {
         tasks.add(task);
         if (owner.compareAndSet(null, Thread.currentThread())) {
             drain(TASKS_PER_CALLER);
@@ -34,12 +34,12 @@ final class EventLoop {
     }
 
     /** Runs a task on another thread. */
-    void post(Runnable task) {
+    public void post(Runnable task) {
         tasks.add(task);
         schedule();
     }
 
-    boolean isCurrentThread() {
+    public boolean isCurrentThread() {
         return owner.get() == Thread.currentThread();
     }
 

@@ -1,4 +1,4 @@
-package io.quorate.paxos.engine;
+package io.quorate.wal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.quorate.paxos.wire;
+package io.quorate.wal.codec;
 
 import io.quorate.wal.log.Bytes;
 import java.nio.ByteBuffer;
@@ -109,7 +109,7 @@ public final class Encoder {
     }
 
     /** Copies what was written into an array that has some spare bytes at its end. */
-    byte[] toArray(int spareBytes, int maxBytes) {
+    public byte[] toArray(int spareBytes, int maxBytes) {
         endPart();
         long length = spareBytes;
         for (Bytes part : parts) {

@@ -1,4 +1,4 @@
-package io.quorate.paxos.wire;
+package io.quorate.wal.codec;
 
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
