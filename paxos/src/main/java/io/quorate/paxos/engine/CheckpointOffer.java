@@ -1,9 +1,9 @@
 package io.quorate.paxos.engine;
 
 import io.quorate.paxos.core.Prefix;
+import io.quorate.paxos.wire.ValueCodec;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
-import io.quorate.paxos.wire.ValueCodec;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
 

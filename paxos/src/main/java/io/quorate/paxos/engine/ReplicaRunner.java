@@ -1,7 +1,5 @@
 package io.quorate.paxos.engine;
 
-import io.quorate.wal.engine.EventLoop;
-
 import io.quorate.paxos.core.Action;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.PaxosReplica;
@@ -13,6 +11,7 @@ import io.quorate.paxos.core.Vote;
 import io.quorate.paxos.storage.GroupRecords;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.EventLoop;
 import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.Proposal;
 import io.quorate.wal.log.RejectReason;

@@ -1,13 +1,12 @@
 package io.quorate.paxos.wire;
 
-import io.quorate.wal.codec.Encoder;
-import io.quorate.wal.codec.Decoder;
-
 import static io.quorate.paxos.wire.ValueCodec.readBallot;
 
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.Vote;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import java.util.List;
 import java.util.Optional;
 

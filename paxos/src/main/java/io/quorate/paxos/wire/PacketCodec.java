@@ -1,12 +1,11 @@
 package io.quorate.paxos.wire;
 
-import io.quorate.wal.codec.Encoder;
-import io.quorate.wal.codec.Decoder;
-
 import io.quorate.paxos.core.Entry;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.Ping;
 import io.quorate.paxos.core.Vote;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.nio.ByteBuffer;

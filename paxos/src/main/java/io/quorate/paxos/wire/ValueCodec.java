@@ -1,8 +1,5 @@
 package io.quorate.paxos.wire;
 
-import io.quorate.wal.codec.Encoder;
-import io.quorate.wal.codec.Decoder;
-
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Cut;
@@ -15,6 +12,8 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import java.util.List;
 import java.util.Optional;
 

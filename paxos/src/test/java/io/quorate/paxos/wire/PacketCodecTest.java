@@ -1,14 +1,13 @@
 package io.quorate.paxos.wire;
 
-import io.quorate.wal.codec.Encoder;
-import io.quorate.wal.codec.Decoder;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Entry;
 import io.quorate.paxos.core.Message;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.nio.ByteBuffer;
