@@ -1,6 +1,7 @@
 /**
- * The values of multi-master shards, in which every replica takes writes and concurrent writes are merged.
+ * The data model of multi-master shards, in which every replica takes writes and concurrent writes are merged: commands, queries and
+ * results with their encodings, conflict policies, and the export format.
  *
- * <p>API: internal.
+ * <p>API: stable.
  */
 package io.quorate.wal.merge;
