@@ -1,9 +1,6 @@
 package io.quorate.tests.simulation.paxos;
 
-import static io.quorate.tests.simulation.paxos.PatchedBuild.Patch.ofCore;
-import static io.quorate.tests.simulation.paxos.PatchedBuild.Patch.ofModel;
-
-import io.quorate.tests.simulation.paxos.PatchedBuild.Patch;
+import io.quorate.tests.simulation.PatchedBuild.Patch;
 import java.util.List;
 
 /** Bugs that the simulation must find, each with the rule that it breaks. Every rule has at least one. */
@@ -106,5 +103,13 @@ enum PlantedBug {
     PlantedBug(PaxosRule breaks, Patch... patches) {
         this.breaks = breaks;
         this.patches = List.of(patches);
+    }
+
+    static Patch ofCore(String className, String before, String after) {
+        return Patch.ofMain("paxos", "io.quorate.paxos.core." + className, before, after);
+    }
+
+    private static Patch ofModel(String className, String before, String after) {
+        return Patch.ofTest("io.quorate.tests.simulation.paxos." + className, before, after);
     }
 }

@@ -3,10 +3,12 @@ package io.quorate.tests.simulation.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.paxos.core.PaxosReplica;
+import io.quorate.tests.simulation.PatchedBuild;
+import io.quorate.tests.simulation.PatchedBuild.Patch;
 import io.quorate.tests.simulation.RuleViolation;
 import io.quorate.tests.simulation.SeedRuns;
 import io.quorate.tests.simulation.Simulator;
-import io.quorate.tests.simulation.paxos.PatchedBuild.Patch;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -29,7 +31,7 @@ class PlantedPaxosBugsTest {
     @ParameterizedTest
     @EnumSource
     void someSeedBreaksTheExpectedRuleAndPassesWithoutTheBug(PlantedBug bug) throws Exception {
-        Consumer<Simulator> withBug = PatchedBuild.randomRun(bug.patches, directory.resolve("with"));
+        Consumer<Simulator> withBug = randomRun(bug.patches, directory.resolve("with"));
         OptionalLong seed = LongStream.range(0, MAX_SEEDS)
                 .filter(candidate -> SeedRuns.failureOf(withBug, new Simulator(candidate))
                         .filter(failure -> failure instanceof RuleViolation broken
@@ -40,9 +42,8 @@ class PlantedPaxosBugsTest {
         System.out.println(bug + " breaks " + bug.breaks + " with seed " + seed.getAsLong());
 
         List<Patch> preparation = bug.patches.subList(1, bug.patches.size());
-        Consumer<Simulator> withoutBug = preparation.isEmpty()
-                ? new RandomPaxosRun()
-                : PatchedBuild.randomRun(preparation, directory.resolve("without"));
+        Consumer<Simulator> withoutBug =
+                preparation.isEmpty() ? new RandomPaxosRun() : randomRun(preparation, directory.resolve("without"));
         assertThat(SeedRuns.failureOf(withoutBug, new Simulator(seed.getAsLong())))
                 .as("the failure of seed " + seed.getAsLong() + " without the bug")
                 .isEmpty();
@@ -55,8 +56,12 @@ class PlantedPaxosBugsTest {
 
     @Test
     void aPatchThatNoLongerAppliesIsNamed() {
-        List<Patch> stale = List.of(Patch.ofCore("Acceptor", "noSuchMethod();", ""));
-        assertThatThrownBy(() -> PatchedBuild.randomRun(stale, directory))
+        List<Patch> stale = List.of(PlantedBug.ofCore("Acceptor", "noSuchMethod();", ""));
+        assertThatThrownBy(() -> randomRun(stale, directory))
                 .hasMessageContaining("the patch no longer applies: Acceptor.java has 'noSuchMethod();' 0 times");
+    }
+
+    private static Consumer<Simulator> randomRun(List<Patch> patches, Path directory) throws Exception {
+        return PatchedBuild.load(RandomPaxosRun.class, List.of(PaxosReplica.class), patches, directory);
     }
 }

@@ -1,7 +1,5 @@
-package io.quorate.tests.simulation.paxos;
+package io.quorate.tests.simulation;
 
-import io.quorate.paxos.core.PaxosReplica;
-import io.quorate.tests.simulation.Simulator;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Bytes;
 import java.io.ByteArrayOutputStream;
@@ -24,18 +22,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** Loads second copies of the core and of this package, in which some classes are compiled from patched sources. */
-final class PatchedBuild extends ClassLoader {
+/** Loads second copies of a model and of the packages that it runs, in which some classes are compiled from patched sources. */
+public final class PatchedBuild extends ClassLoader {
     /** Replaces text that occurs exactly once in a source file. Differences in white space are ignored. */
-    record Patch(Path source, String before, String after) {
-        static Patch ofCore(String className, String before, String after) {
+    public record Patch(Path source, String before, String after) {
+        /** Patches a class of a module's main code, given by its qualified name. */
+        public static Patch ofMain(String module, String className, String before, String after) {
             return new Patch(
-                    Path.of("../paxos/src/main/java/io/quorate/paxos/core", className + ".java"), before, after);
+                    Path.of("..", module, "src/main/java", className.replace('.', '/') + ".java"), before, after);
         }
 
-        static Patch ofModel(String className, String before, String after) {
-            return new Patch(
-                    Path.of("src/test/java/io/quorate/tests/simulation/paxos", className + ".java"), before, after);
+        /** Patches a class of this module's tests, given by its qualified name. */
+        public static Patch ofTest(String className, String before, String after) {
+            return new Patch(Path.of("src/test/java", className.replace('.', '/') + ".java"), before, after);
         }
 
         String applyTo(String text) {
@@ -53,33 +52,40 @@ final class PatchedBuild extends ClassLoader {
         }
     }
 
-    private static final List<String> COPIED =
-            List.of(PaxosReplica.class.getPackageName() + ".", PatchedBuild.class.getPackageName() + ".");
-
+    private final List<String> copied;
     private final Path directory;
 
-    private PatchedBuild(Path directory) {
+    private PatchedBuild(List<Class<?>> copied, Path directory) {
         super(PatchedBuild.class.getClassLoader());
+        this.copied = copied.stream().map(type -> type.getPackageName() + ".").toList();
         this.directory = directory;
     }
 
-    /** Compiles the patched files into a directory, and returns a {@link RandomPaxosRun} that uses them. */
+    /**
+     * Compiles the patched files into a directory, and returns a model that uses them.
+     *
+     * @param model a public class with a public constructor without parameters
+     * @param cores a class of each other package that is patched, or that uses a patched one on the model's behalf
+     */
     @SuppressWarnings("unchecked") // The copy implements the same interface as the original.
-    static Consumer<Simulator> randomRun(List<Patch> patches, Path directory)
+    public static Consumer<Simulator> load(
+            Class<? extends Consumer<Simulator>> model, List<Class<?>> cores, List<Patch> patches, Path directory)
             throws IOException, ReflectiveOperationException {
-        compile(patches, Files.createDirectories(directory));
-        Class<?> copy = new PatchedBuild(directory).loadClass(RandomPaxosRun.class.getName());
+        List<Class<?>> copied = new ArrayList<>(cores);
+        copied.add(model);
+        compile(patches, copied, Files.createDirectories(directory));
+        Class<?> copy = new PatchedBuild(copied, directory).loadClass(model.getName());
         return (Consumer<Simulator>) copy.getConstructor().newInstance();
     }
 
-    private static void compile(List<Patch> patches, Path directory) throws IOException {
+    private static void compile(List<Patch> patches, List<Class<?>> copied, Path directory) throws IOException {
         Map<Path, String> sources = new TreeMap<>();
         for (Patch patch : patches) {
             sources.putIfAbsent(patch.source(), Files.readString(patch.source()));
             sources.put(patch.source(), patch.applyTo(sources.get(patch.source())));
         }
         List<String> arguments = new ArrayList<>(
-                List.of("-proc:none", "-encoding", "UTF-8", "-d", directory.toString(), "-cp", classPath()));
+                List.of("-proc:none", "-encoding", "UTF-8", "-d", directory.toString(), "-cp", classPath(copied)));
         for (Map.Entry<Path, String> source : sources.entrySet()) {
             arguments.add(Files.writeString(directory.resolve(source.getKey().getFileName()), source.getValue())
                     .toString());
@@ -91,8 +97,8 @@ final class PatchedBuild extends ClassLoader {
         }
     }
 
-    private static String classPath() {
-        return Stream.of(PaxosReplica.class, Bytes.class, PeerId.class, PatchedBuild.class)
+    private static String classPath(List<Class<?>> copied) {
+        return Stream.concat(copied.stream(), Stream.of(Bytes.class, PeerId.class))
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .map(location -> Path.of(URI.create(location.toString())).toString())
                 .collect(Collectors.joining(File.pathSeparator));
@@ -100,7 +106,7 @@ final class PatchedBuild extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (COPIED.stream().noneMatch(name::startsWith)) {
+        if (copied.stream().noneMatch(name::startsWith)) {
             return super.loadClass(name, resolve);
         }
         Class<?> loaded = findLoadedClass(name);
