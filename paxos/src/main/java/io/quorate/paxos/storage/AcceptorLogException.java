@@ -1,10 +1,9 @@
 package io.quorate.paxos.storage;
 
-import io.quorate.wal.io.DurabilityException;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.segment.SegmentDamagedException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Locale;
 
 /** The acceptor log cannot be opened or written. Records that were not reported durable may or may not be in it. */
 public final class AcceptorLogException extends IOException {
@@ -59,7 +58,7 @@ public final class AcceptorLogException extends IOException {
         if (failure instanceof SegmentDamagedException damage) {
             return damaged(at(damage.file(), damage.offset(), damage.what()), damage);
         }
-        if (isDiskFull(failure)) {
+        if (DiskErrors.isDiskFull(failure)) {
             return new AcceptorLogException(
                     Reason.DISK_FULL,
                     "the disk of the Paxos acceptor log " + directory + " is full; free some space: "
@@ -75,20 +74,5 @@ public final class AcceptorLogException extends IOException {
 
     static String at(Path file, long offset, String what) {
         return file + " at offset " + offset + ": " + what;
-    }
-
-    /** An fsync that fails for lack of room does not count: the system may have dropped pages that it still serves from memory. */
-    private static boolean isDiskFull(Throwable failure) {
-        boolean full = false;
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof DurabilityException durability
-                    && (durability.step() == DurabilityException.Step.SYNC_FILE
-                            || durability.step() == DurabilityException.Step.SYNC_DIRECTORY)) {
-                return false;
-            }
-            String message = String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT);
-            full |= message.contains("no space left on device") || message.contains("disk quota exceeded");
-        }
-        return full;
     }
 }

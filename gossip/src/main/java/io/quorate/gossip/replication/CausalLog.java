@@ -1,0 +1,175 @@
+package io.quorate.gossip.replication;
+
+import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.VersionVector;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Takes batches from their arrival to their application: each once, and after all that it depends on. The order of acceptance is the
+ * order of the log and of delivery.
+ */
+final class CausalLog {
+    private final int maxPendingBytes;
+    /** Batches that came before their predecessors or found no room, by origin and first sequence number. */
+    private final Map<Origin, NavigableMap<Long, WriteBatch>> held = new TreeMap<>();
+    /** Accepted, and not yet both durable and applied. */
+    private final Deque<WriteBatch> pending = new ArrayDeque<>();
+
+    private List<StoredItem> unwritten = new ArrayList<>();
+    private List<StoredItem> writing = List.of();
+    private long heldBytes;
+    private long pendingBytes;
+    private VersionVector accepted;
+    private VersionVector durable;
+    /** May run ahead of {@link #durable} in the replica's own origin. */
+    private VersionVector applied;
+
+    CausalLog(VersionVector recovered, int maxPendingBytes) {
+        this.maxPendingBytes = maxPendingBytes;
+        this.accepted = recovered;
+        this.durable = recovered;
+        this.applied = recovered;
+    }
+
+    VersionVector accepted() {
+        return accepted;
+    }
+
+    VersionVector durable() {
+        return durable;
+    }
+
+    VersionVector applied() {
+        return applied;
+    }
+
+    boolean isFull() {
+        return pendingBytes >= maxPendingBytes;
+    }
+
+    /** Peers get half of the room, so that a backlog does not shut out the replica's own clients. */
+    boolean hasRoomForPeers() {
+        return pendingBytes < maxPendingBytes / 2;
+    }
+
+    boolean isIdle() {
+        return pending.isEmpty();
+    }
+
+    boolean isNext(WriteBatch batch) {
+        return batch.first() == accepted.get(batch.origin()) + 1 && accepted.covers(batch.seen());
+    }
+
+    void accept(WriteBatch batch) {
+        accepted = accepted.with(batch.lastDot());
+        unwritten.add(batch);
+        pending.add(batch);
+        pendingBytes += batch.sizeBytes();
+    }
+
+    void mark(StoredItem.Marker marker) {
+        unwritten.add(marker);
+    }
+
+    /** Keeps a batch for {@link #release}, unless it is known or too many wait. Anti-entropy fetches a dropped one again. */
+    void hold(WriteBatch batch) {
+        if (heldBytes < maxPendingBytes / 2 && !accepted.covers(batch.dot(0))) {
+            NavigableMap<Long, WriteBatch> queue = held.computeIfAbsent(batch.origin(), origin -> new TreeMap<>());
+            if (queue.putIfAbsent(batch.first(), batch) == null) {
+                heldBytes += batch.sizeBytes();
+            }
+        }
+    }
+
+    /** Accepts the held batches whose turn has come. */
+    void release() {
+        boolean progress = heldBytes > 0;
+        while (progress) {
+            progress = false;
+            for (NavigableMap<Long, WriteBatch> queue : held.values()) {
+                progress |= release(queue);
+            }
+        }
+    }
+
+    private boolean release(NavigableMap<Long, WriteBatch> queue) {
+        boolean progress = false;
+        while (!queue.isEmpty()) {
+            WriteBatch batch = queue.firstEntry().getValue();
+            if (hasRoomForPeers() && isNext(batch)) {
+                accept(batch);
+                progress = true;
+            } else if (!accepted.covers(batch.dot(0))) {
+                break;
+            }
+            queue.pollFirstEntry();
+            heldBytes -= batch.sizeBytes();
+        }
+        return progress;
+    }
+
+    void dropHeld() {
+        held.clear();
+        heldBytes = 0;
+    }
+
+    /** Returns all that waits for the disk, unless a write is under way. This is the group commit. */
+    Optional<Action> nextWrite() {
+        if (!writing.isEmpty() || unwritten.isEmpty()) {
+            return Optional.empty();
+        }
+        writing = List.copyOf(unwritten);
+        unwritten = new ArrayList<>();
+        return Optional.of(new Action.Persist(writing));
+    }
+
+    /** Ends the write that is under way, and returns its items. */
+    List<StoredItem> written() {
+        if (writing.isEmpty()) {
+            throw new IllegalStateException("persisted() without an outstanding Persist");
+        }
+        List<StoredItem> items = writing;
+        writing = List.of();
+        for (StoredItem item : items) {
+            if (item instanceof WriteBatch batch) {
+                durable = durable.with(batch.lastDot());
+            }
+        }
+        trim();
+        return items;
+    }
+
+    void applied(VersionVector state) {
+        if (!accepted.covers(state)) {
+            throw new IllegalStateException("applied " + state + ", but accepted only " + accepted);
+        }
+        applied = applied.join(state);
+        trim();
+    }
+
+    private void trim() {
+        while (!pending.isEmpty()
+                && applied.covers(pending.peek().lastDot())
+                && durable.covers(pending.peek().lastDot())) {
+            pendingBytes -= pending.remove().sizeBytes();
+        }
+    }
+
+    /** Continues after a snapshot, which is durable and applied. */
+    void skipTo(VersionVector snapshot) {
+        if (!snapshot.covers(accepted)) {
+            throw new IllegalStateException("the snapshot " + snapshot + " lacks writes of " + accepted);
+        }
+        accepted = snapshot;
+        durable = snapshot;
+        applied = snapshot;
+        trim();
+    }
+}

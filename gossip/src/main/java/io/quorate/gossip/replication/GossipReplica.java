@@ -1,0 +1,417 @@
+package io.quorate.gossip.replication;
+
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.VersionVector;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * One replica of a multi-master shard, as a pure state machine for one thread at a time. The caller reports any number of events and then
+ * calls {@link #takeActions}, which combines their effects. The safety argument is in docs/internals/gossip-replication.md.
+ */
+public final class GossipReplica {
+    private final Origin self;
+    private final ReplicationSettings settings;
+    private final CausalLog log;
+    private final AntiEntropy antiEntropy;
+    private final PeerView own;
+    /** The other configured replicas; none once this one is removed. */
+    private final Map<Origin, PeerView> peers = new TreeMap<>();
+
+    private final List<Action> actions = new ArrayList<>();
+    /** The set whose members the replica listens to. */
+    private ReplicaSet replicas;
+    /** Differs from {@link #replicas} only while a snapshot is fetched, whose source must not be fenced meanwhile. */
+    private ReplicaSet newest;
+    /** The version of the set on disk, or -1. Only this one is reported, because a crash must not undo a fence. */
+    private long durableVersion;
+
+    private boolean joined;
+    private boolean halted;
+    private VersionVector floor;
+    private VersionVector checkpoint = VersionVector.EMPTY;
+    private VersionVector stable = VersionVector.EMPTY;
+    private boolean ticked;
+    private long nowMillis;
+    private long exchangedMillis;
+
+    /**
+     * Starts a replica whose state holds the checkpoint and all of the log.
+     *
+     * @param configured used unless the log has a newer set
+     * @param checkpoint what the state was restored from
+     */
+    public GossipReplica(
+            Origin self,
+            ReplicaSet configured,
+            LogState stored,
+            VersionVector checkpoint,
+            ReplicationSettings settings) {
+        this.self = self;
+        this.settings = settings;
+        this.log = new CausalLog(stored.durable().join(checkpoint), settings.maxPendingBytes());
+        this.antiEntropy = new AntiEntropy(log, settings, actions::add);
+        this.own = new PeerView(self, 0);
+        this.joined = self.joined() == 0
+                || stored.marker().filter(StoredItem.Marker::joined).isPresent();
+        this.durableVersion = stored.replicas().map(ReplicaSet::version).orElse(-1L);
+        // A checkpoint that is ahead of the log is a snapshot whose marker was lost in a crash.
+        this.floor = stored.durable().covers(checkpoint)
+                ? stored.floor()
+                : stored.floor().join(checkpoint);
+        this.newest = stored.replicas()
+                .filter(set -> set.version() >= configured.version())
+                .orElse(configured);
+        if (newest.version() < self.joined()) {
+            throw new IllegalArgumentException(
+                    "replica " + self + " is newer than its set, version " + newest.version());
+        }
+        adoptNewest();
+        if (stored.marker().filter(marker()::equals).isEmpty()) {
+            log.mark(marker());
+        }
+        checkOwnWrites("the checkpoint", checkpoint.get(self), stored.durable());
+    }
+
+    /** Tells the time of a monotonic clock. Call it at least once per exchange period. */
+    public void tick(long monotonicMillis) {
+        nowMillis = monotonicMillis;
+        if (!ticked) {
+            peers.values().forEach(peer -> peer.heardMillis = nowMillis);
+        } else if (nowMillis - exchangedMillis < settings.exchangeMillis()) {
+            return;
+        }
+        ticked = true;
+        exchangedMillis = nowMillis;
+        if (replicas.contains(self)) {
+            peers.values().forEach(peer -> peer.statusDue = true);
+            antiEntropy.exchange(peers.values(), nowMillis);
+            advanceFrontier();
+        }
+    }
+
+    /** Takes messages. Of a replica that is not configured, only a newer replica set is taken. */
+    public void receive(Origin from, List<Message> messages) {
+        for (Message message : messages) {
+            PeerView peer = peers.get(from);
+            if (message instanceof Message.Reconfigure change) {
+                configure(change.replicas());
+            } else if (peer != null) {
+                receive(peer, message);
+            } else if (message instanceof Message.Status status && status.version() < replicas.version()) {
+                actions.add(new Action.Send(from, List.of(new Message.Reconfigure(replicas))));
+            }
+        }
+    }
+
+    private void receive(PeerView peer, Message message) {
+        if (message instanceof Message.Status status) {
+            checkOwnWrites("replica " + peer.origin, status.durable().get(self), log.accepted());
+            if (!halted) {
+                peer.heard(status, self, nowMillis);
+            }
+        } else if (message instanceof Message.Push push) {
+            push.batches().forEach(this::pushed);
+        } else if (message instanceof Message.Pull pull) {
+            if (!peer.reading) {
+                peer.reading = true;
+                actions.add(new Action.ReadRange(peer.origin, pull.id(), pull.have(), settings.rangeBytes()));
+            }
+        } else if (message instanceof Message.Range range) {
+            antiEntropy.received(peer, range);
+            peer.statusDue = true;
+        } else {
+            throw new AssertionError("unhandled: " + message);
+        }
+    }
+
+    private void pushed(WriteBatch batch) {
+        if (!antiEntropy.isFrozen() && log.hasRoomForPeers() && log.isNext(batch)) {
+            log.accept(batch);
+            antiEntropy.pushAccepted(batch.origin());
+        } else {
+            log.hold(batch);
+        }
+    }
+
+    /** A log that has lost synced writes would give their sequence numbers to other writes. */
+    private void checkOwnWrites(String holder, long sequence, VersionVector logged) {
+        if (sequence > logged.get(self) && !halted) {
+            halted = true;
+            actions.clear();
+            actions.add(
+                    new Action.Halt(holder + " has " + sequence + " writes of " + self + ", but its own log has only "
+                            + logged.get(self)
+                            + ". The log was lost or restored from an older copy. Remove this replica from the shard"
+                            + " and add it again"));
+        }
+    }
+
+    /** Returns why the caller should prepare no further write. Batches that are already prepared may still be proposed. */
+    public Optional<WriteRefusal> refusal() {
+        if (!newest.contains(self)) {
+            return Optional.of(WriteRefusal.REMOVED);
+        }
+        if (!joined) {
+            return Optional.of(WriteRefusal.JOINING);
+        }
+        if (antiEntropy.isFrozen()) {
+            return Optional.of(WriteRefusal.HANDING_OVER);
+        }
+        return log.isFull() ? Optional.of(WriteRefusal.OVERLOADED) : Optional.empty();
+    }
+
+    /** Returns the sequence number of the replica's last write, or 0. */
+    public long lastProposed() {
+        return log.accepted().get(self);
+    }
+
+    /** Takes the replica's next batch. It must have seen all writes of other origins that were reported as {@link #applied}. */
+    public void propose(WriteBatch batch) {
+        if (!joined) {
+            throw new IllegalStateException(self + " proposes " + batch + " before it has joined");
+        }
+        if (!batch.origin().equals(self) || !log.isNext(batch)) {
+            throw new IllegalStateException(
+                    self + " proposes " + batch + " after " + batch.seen() + ", but has " + log.accepted());
+        }
+        if (!batch.seen().with(batch.lastDot()).covers(log.applied())) {
+            throw new IllegalStateException(
+                    batch + " has seen " + batch.seen() + ", but " + log.applied() + " was reported as applied");
+        }
+        log.accept(batch);
+    }
+
+    /** Reports that the outstanding {@link Action.Persist} is on disk. */
+    public void persisted() {
+        List<WriteBatch> batches = new ArrayList<>();
+        for (StoredItem item : log.written()) {
+            if (item instanceof WriteBatch batch) {
+                batches.add(batch);
+                PeerView writer = peers.get(batch.origin());
+                if (writer != null) {
+                    writer.statusDue = true;
+                }
+            } else if (item instanceof StoredItem.Marker marker
+                    && marker.replicas().version() > durableVersion) {
+                durableVersion = marker.replicas().version();
+                actions.add(new Action.Reconfigured(marker.replicas()));
+            }
+        }
+        if (!batches.isEmpty()) {
+            push(batches);
+            actions.add(new Action.Deliver(List.copyOf(batches)));
+        }
+    }
+
+    private void push(List<WriteBatch> batches) {
+        for (PeerView peer : peers.values()) {
+            List<WriteBatch> message = new ArrayList<>();
+            long bytes = 0;
+            for (WriteBatch batch : batches) {
+                if (batch.origin().equals(self) && peer.admit(batch, settings.windowBytes())) {
+                    int size = batch.sizeBytes();
+                    if (bytes + size > settings.rangeBytes()) {
+                        flush(peer, message);
+                        bytes = 0;
+                    }
+                    message.add(batch);
+                    bytes += size;
+                }
+            }
+            flush(peer, message);
+        }
+    }
+
+    private void flush(PeerView peer, List<WriteBatch> message) {
+        if (!message.isEmpty()) {
+            actions.add(new Action.Send(peer.origin, List.of(new Message.Push(message))));
+            message.clear();
+        }
+    }
+
+    /** Reports what the state holds. Every batch that was prepared on an older state must have been proposed before. */
+    public void applied(VersionVector state) {
+        log.applied(state);
+    }
+
+    /** Answers an {@link Action.ReadRange}. */
+    public void rangeRead(Action.ReadRange request, LogRange range) {
+        PeerView peer = peers.get(request.to());
+        if (peer != null) {
+            peer.reading = false;
+            actions.add(new Action.Send(peer.origin, List.of(new Message.Range(request.id(), range))));
+        }
+    }
+
+    /** Reports the oldest checkpoint that a restart may use. The log is collected up to it, as far as its writes are stable. */
+    public void checkpointed(VersionVector oldestKept) {
+        checkpoint = oldestKept;
+    }
+
+    /** Reports that a fetched snapshot is the state and the only checkpoint that a restart may use. */
+    public void snapshotInstalled(VersionVector snapshot) {
+        log.skipTo(snapshot);
+        floor = floor.join(snapshot);
+        log.mark(marker());
+        endFetch(nowMillis);
+    }
+
+    /** Reports that no snapshot was installed. The replica takes writes for a while before it tries again. */
+    public void snapshotFailed() {
+        endFetch(nowMillis + settings.timeoutMillis());
+    }
+
+    private void endFetch(long notBeforeMillis) {
+        if (!antiEntropy.isFetching()) {
+            throw new IllegalStateException(self + " has not asked for a snapshot");
+        }
+        antiEntropy.snapshotEnded(notBeforeMillis);
+        configure(newest);
+    }
+
+    /** Takes a replica set, unless a newer one is known. Nothing more is accepted from the replicas that it lacks. */
+    public void configure(ReplicaSet offered) {
+        if (offered.version() > newest.version()) {
+            newest = offered;
+        }
+        if (newest.version() > replicas.version() && !antiEntropy.isFetching()) {
+            adoptNewest();
+            log.mark(marker());
+        }
+    }
+
+    private void adoptNewest() {
+        replicas = newest;
+        List<Origin> others = replicas.contains(self) ? replicas.replicas() : List.of();
+        peers.keySet().retainAll(others);
+        others.stream()
+                .filter(other -> !other.equals(self))
+                .forEach(other -> peers.putIfAbsent(other, new PeerView(other, nowMillis)));
+        log.dropHeld();
+        antiEntropy.retain(replicas);
+    }
+
+    private void advanceFrontier() {
+        own.heard(status(), self, nowMillis);
+        VersionVector frontier = own.settled(log.applied(), replicas.version());
+        for (PeerView peer : peers.values()) {
+            frontier = frontier.meet(peer.settled(log.applied(), replicas.version()));
+        }
+        if (!stable.covers(frontier)) {
+            stable = stable.join(frontier);
+            actions.add(new Action.Stable(stable));
+        }
+        VersionVector collectable = stable.meet(checkpoint);
+        if (!floor.covers(collectable)) {
+            floor = floor.join(collectable);
+            log.mark(marker());
+        }
+    }
+
+    /** Returns what the events since the last call ask for. */
+    public List<Action> takeActions() {
+        if (halted) {
+            actions.removeIf(action -> !(action instanceof Action.Halt));
+        } else {
+            if (!antiEntropy.isFrozen()) {
+                log.release();
+            }
+            joinIfCaughtUp();
+            antiEntropy.advance(nowMillis);
+            log.nextWrite().ifPresent(write -> actions.add(0, write));
+            sendStatuses();
+        }
+        List<Action> taken = List.copyOf(actions);
+        actions.clear();
+        return taken;
+    }
+
+    /** Tombstones may have been collected before this replica was added, so its writes must follow all that a member then had. */
+    private void joinIfCaughtUp() {
+        if (!joined
+                && peers.values().stream()
+                        .anyMatch(peer ->
+                                peer.joinTarget.filter(log.applied()::covers).isPresent())) {
+            joined = true;
+            log.mark(marker());
+        }
+    }
+
+    private void sendStatuses() {
+        for (PeerView peer : peers.values()) {
+            if (peer.statusDue) {
+                peer.statusDue = false;
+                actions.add(new Action.Send(
+                        peer.origin,
+                        peer.version < replicas.version()
+                                ? List.of(new Message.Reconfigure(replicas), status())
+                                : List.of(status())));
+            }
+        }
+    }
+
+    private Message.Status status() {
+        return new Message.Status(
+                durableVersion, joined, floor, log.applied().meet(log.durable()), log.durable(), log.accepted());
+    }
+
+    private StoredItem.Marker marker() {
+        return new StoredItem.Marker(replicas, joined, floor);
+    }
+
+    /** Returns the highest own sequence number that enough of the configured replicas have on disk, or 0. */
+    public long acknowledged(WriteConcern concern) {
+        int required = replicas.count(concern);
+        long[] sequences = new long[peers.size() + 1];
+        int count = 0;
+        for (PeerView peer : peers.values()) {
+            sequences[count++] = peer.durable.get(self);
+        }
+        sequences[count++] = log.durable().get(self);
+        Arrays.sort(sequences);
+        return required > count || !replicas.contains(self) ? 0 : sequences[count - required];
+    }
+
+    /** Returns the configured replicas that are known to have an own write on disk. */
+    public Set<Origin> holders(long sequence) {
+        Set<Origin> holders = new TreeSet<>();
+        if (log.durable().get(self) >= sequence && replicas.contains(self)) {
+            holders.add(self);
+        }
+        peers.values().stream()
+                .filter(peer -> peer.durable.get(self) >= sequence)
+                .forEach(peer -> holders.add(peer.origin));
+        return holders;
+    }
+
+    /** Returns the replica set in force. */
+    public ReplicaSet replicas() {
+        return replicas;
+    }
+
+    /** Returns the writes on this replica's disk. */
+    public VersionVector durable() {
+        return log.durable();
+    }
+
+    /** Returns the last {@link Action.Stable} frontier. It is empty after a restart. */
+    public VersionVector stable() {
+        return stable;
+    }
+
+    /** Returns what is known of the other configured replicas, in their order. */
+    public List<PeerProgress> peers() {
+        return peers.values().stream()
+                .map(peer -> new PeerProgress(
+                        peer.origin, peer.durable, peer.version, peer.joined, nowMillis - peer.heardMillis))
+                .toList();
+    }
+}

@@ -1,0 +1,132 @@
+package io.quorate.gossip.wire;
+
+import io.quorate.gossip.replication.LogRange;
+import io.quorate.gossip.replication.Message;
+import io.quorate.gossip.replication.ReplicaSet;
+import io.quorate.gossip.replication.WriteBatch;
+import io.quorate.topology.Generation;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.VersionVector;
+import java.nio.ByteBuffer;
+
+/**
+ * The binary form of a {@link ReplicationPacket}. Values are written by their {@code writeTo} methods.
+ *
+ * <pre>
+ * u32   magic "QGRP"
+ * u8    version, 1
+ *       shard: text, generation: number, sender: origin, receiver: origin
+ * list  of messages: a kind (1 status, 2 push, 3 pull, 4 range, 5 reconfigure), then the components in their order
+ *       the sender's clock: number
+ * u32   CRC32C of all before
+ * </pre>
+ */
+public final class ReplicationCodec {
+    /** The longest packet. */
+    public static final int MAX_BYTES = 32 << 20;
+
+    private static final int MAGIC = 0x51475250;
+    private static final int VERSION = 1;
+    private static final int HEADER_BYTES = 5;
+    private static final int STATUS = 1;
+    private static final int PUSH = 2;
+    private static final int PULL = 3;
+    private static final int RANGE = 4;
+    private static final int RECONFIGURE = 5;
+
+    private ReplicationCodec() {}
+
+    /** Encodes a packet. */
+    public static Bytes encode(ReplicationPacket packet) {
+        Encoder out = new Encoder()
+                .u8(MAGIC >> 24)
+                .u8(MAGIC >> 16)
+                .u8(MAGIC >> 8)
+                .u8(MAGIC)
+                .u8(VERSION);
+        out.text(packet.shard().value()).number(packet.generation().value());
+        packet.from().writeTo(out);
+        packet.to().writeTo(out);
+        out.list(packet.messages(), ReplicationCodec::write).number(packet.clockMillis());
+        byte[] bytes = out.toArray(Integer.BYTES, MAX_BYTES);
+        int end = bytes.length - Integer.BYTES;
+        ByteBuffer.wrap(bytes).putInt(end, Bytes.wrap(bytes).crc32c(0, end));
+        return Bytes.wrap(bytes);
+    }
+
+    /**
+     * Decodes a packet.
+     *
+     * @throws CorruptFormatException if the bytes are not an intact packet of a known version
+     */
+    public static ReplicationPacket decode(Bytes bytes) {
+        int end = bytes.length() - Integer.BYTES;
+        if (end < HEADER_BYTES || bytes.length() > MAX_BYTES || bytes.intAt(0) != MAGIC) {
+            throw new CorruptFormatException("a message of " + bytes.length() + " bytes is not a replication packet");
+        }
+        if (bytes.at(Integer.BYTES) != VERSION) {
+            throw new CorruptFormatException("a replication packet has version " + (bytes.at(Integer.BYTES) & 0xff)
+                    + ", but this build knows only version " + VERSION);
+        }
+        if (bytes.intAt(end) != bytes.crc32c(0, end)) {
+            throw new CorruptFormatException(
+                    "a replication packet of " + bytes.length() + " bytes does not match its checksum");
+        }
+        return Decoder.decode(
+                "a replication packet",
+                bytes.slice(HEADER_BYTES, end - HEADER_BYTES),
+                in -> new ReplicationPacket(
+                        new ShardId(in.text()),
+                        new Generation(in.counter()),
+                        Origin.readFrom(in),
+                        Origin.readFrom(in),
+                        in.list(ReplicationCodec::read),
+                        in.number()));
+    }
+
+    private static void write(Encoder out, Message message) {
+        if (message instanceof Message.Status status) {
+            out.u8(STATUS).number(status.version()).flag(status.joined());
+            status.floor().writeTo(out);
+            status.applied().writeTo(out);
+            status.durable().writeTo(out);
+            status.accepted().writeTo(out);
+        } else if (message instanceof Message.Push push) {
+            out.u8(PUSH).list(push.batches(), (to, batch) -> batch.writeTo(to));
+        } else if (message instanceof Message.Pull pull) {
+            pull.have().writeTo(out.u8(PULL).number(pull.id()));
+        } else if (message instanceof Message.Range answer) {
+            out.u8(RANGE).number(answer.id());
+            out.list(answer.range().batches(), (to, batch) -> batch.writeTo(to))
+                    .flag(answer.range().more());
+        } else if (message instanceof Message.Reconfigure change) {
+            change.replicas().writeTo(out.u8(RECONFIGURE));
+        } else {
+            throw new AssertionError("unhandled: " + message);
+        }
+    }
+
+    private static Message read(Decoder in) {
+        int kind = in.u8();
+        return switch (kind) {
+            case STATUS ->
+                new Message.Status(
+                        in.counter(),
+                        in.flag(),
+                        VersionVector.readFrom(in),
+                        VersionVector.readFrom(in),
+                        VersionVector.readFrom(in),
+                        VersionVector.readFrom(in));
+            case PUSH -> new Message.Push(in.list(WriteBatch::readFrom));
+            case PULL -> new Message.Pull(in.counter(), VersionVector.readFrom(in));
+            case RANGE -> new Message.Range(in.counter(), new LogRange(in.list(WriteBatch::readFrom), in.flag()));
+            case RECONFIGURE -> new Message.Reconfigure(ReplicaSet.readFrom(in));
+            default -> throw in.corrupt("the message kind " + kind + " is unknown");
+        };
+    }
+}
