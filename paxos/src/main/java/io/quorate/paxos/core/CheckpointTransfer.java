@@ -96,6 +96,16 @@ final class CheckpointTransfer {
         trim();
     }
 
+    /** The expected prefix stays on disk, because the checkpoint may have been left in place for a restart. */
+    void installFailed() {
+        if (installing == null) {
+            throw context.bug("a checkpoint's installation has failed, but none was received");
+        }
+        installing = null;
+        endedAt = context.now;
+        delivery.haltSuspended();
+    }
+
     void compact(long upTo) {
         long index = Math.min(upTo, Math.min(log.stored(), delivery.delivered()));
         if (index > log.base()) {

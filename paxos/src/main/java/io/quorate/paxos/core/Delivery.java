@@ -130,6 +130,12 @@ final class Delivery {
         clear();
     }
 
+    /** The checkpoint was not installed, and the application's state may be gone, so only another checkpoint helps. */
+    void haltSuspended() {
+        suspended = false;
+        halted = true;
+    }
+
     void resumeAfter(long checkpointIndex, boolean healthy) {
         delivered = checkpointIndex;
         restored = checkpointIndex;

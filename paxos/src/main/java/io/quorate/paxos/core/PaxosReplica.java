@@ -212,6 +212,13 @@ public final class PaxosReplica {
         settle();
     }
 
+    /** Reports that the received checkpoint was not installed. The replica still votes and logs, and is halted until it installs another. */
+    public void checkpointInstallFailed(long now) {
+        context.now = now;
+        learner.checkpoints.installFailed();
+        settle();
+    }
+
     /** Begins a change, which ends with {@link Action.Finished} within the timeout. There is one at a time. */
     public void change(long now, long id, Change change, long timeoutMillis) {
         context.now = now;

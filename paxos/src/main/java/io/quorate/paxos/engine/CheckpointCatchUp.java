@@ -34,6 +34,7 @@ final class CheckpointCatchUp {
 
     private volatile String lastFailure = "";
     private volatile Optional<Failures> failures = Optional.empty();
+    private volatile Optional<String> installFailure = Optional.empty();
 
     CheckpointCatchUp(String name, UUID group, EngineParts engine, ReplicaRunner runner) {
         this.name = name;
@@ -91,7 +92,8 @@ final class CheckpointCatchUp {
     Optional<String> problem(long committed) {
         return failures.filter(last -> last.count() >= REPORTED_FAILURES && committed < last.neededIndex())
                 .map(last -> "checkpoint transfer from " + last.from() + " failed " + last.count()
-                        + " times in a row and is retried: " + last.cause());
+                        + " times in a row and is retried: " + last.cause())
+                .or(() -> installFailure);
     }
 
     private void arrived(Described described) {
@@ -111,10 +113,14 @@ final class CheckpointCatchUp {
         queue.install(() -> listener.install(checkpoint)).whenComplete((healthy, failure) -> {
             download = null;
             if (failure == null) {
+                installFailure = Optional.empty();
                 runner.post((replica, now) -> replica.checkpointInstalled(now, healthy));
             } else {
                 delete(checkpoint.directory());
-                runner.fail(failure);
+                log.warn("[{}] cannot install the checkpoint at index {}", name, checkpoint.index(), failure);
+                installFailure =
+                        Optional.of("a received checkpoint cannot be installed, so another is fetched: " + failure);
+                runner.post((replica, now) -> replica.checkpointInstallFailed(now));
             }
         });
     }

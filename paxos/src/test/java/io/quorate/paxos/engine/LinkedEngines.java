@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Real engines on real files, which a thread connects in place of a network. */
@@ -101,6 +102,7 @@ final class LinkedEngines implements AutoCloseable {
     final class Node implements EngineContext, PeerTransport {
         final Peer peer;
         ConsensusEngine engine;
+        volatile Consumer<RecordingReplica> attached = replica -> {};
         private final Map<ShardId, RecordingReplica> replicas = new ConcurrentHashMap<>();
         private volatile Receiver receiver;
 
@@ -145,6 +147,7 @@ final class LinkedEngines implements AutoCloseable {
         @Override
         public GroupListener attach(ShardDescriptor shard, ConsensusGroup group) {
             RecordingReplica replica = new RecordingReplica(group, root.resolve(peer.id() + "-" + shard.shard()));
+            attached.accept(replica);
             replicas.put(shard.shard(), replica);
             return replica;
         }

@@ -343,6 +343,26 @@ class PaxosEngineTest {
     }
 
     @Test
+    @Tag("integration")
+    void aMemberWhoseInstallFailsReportsItAndInstallsAgain() throws IOException {
+        Node away = follower(bootstrap(SHARD));
+        nodes.stop(away);
+        append(SHARD, "a");
+        awaitEverywhere(SHARD, "a");
+        compactEverywhere(null);
+        Node back = nodes.start(away.peer);
+        back.attached = replica -> replica.failsToInstall = true;
+        back.engine.open(SHARD, Start.JOIN);
+        RecordingReplica replica = back.replica(SHARD);
+        await().until(() -> replica.group.problem().orElse("").contains("out of order"));
+        assertThat(replica.logFailure).isNotDone();
+        replica.failsToInstall = false;
+        append(SHARD, "b");
+        awaitEverywhere(SHARD, "a", "b");
+        assertThat(replica.group.problem()).isEmpty();
+    }
+
+    @Test
     void aGroupWhoseCheckpointIsLostIsRefusedAndItsListenerClosed() throws IOException {
         Node node = bootstrap(SHARD);
         append(SHARD, "a");

@@ -25,6 +25,10 @@ final class RecordingReplica implements GroupListener {
     /** May block; false halts the replica. */
     volatile Predicate<String> applies = text -> true;
 
+    volatile boolean failsToInstall;
+    /** Runs at the beginning of a restore, and may block. */
+    volatile Runnable restoring = () -> {};
+
     volatile int installed;
     volatile boolean closed;
 
@@ -69,6 +73,7 @@ final class RecordingReplica implements GroupListener {
 
     @Override
     public synchronized Optional<StateCheckpoint> restore(long logEnd) throws IOException {
+        restoring.run();
         Optional<StateCheckpoint> newest = newestCheckpoint();
         if (newest.isPresent()) {
             epoch = newest.get().epoch();
@@ -113,6 +118,9 @@ final class RecordingReplica implements GroupListener {
 
     @Override
     public boolean install(StateCheckpoint received) throws IOException {
+        if (failsToInstall) {
+            throw new IOException("the store is out of order");
+        }
         DurableFiles.deleteTree(directory);
         Files.move(received.directory(), directory);
         restore(-1);
