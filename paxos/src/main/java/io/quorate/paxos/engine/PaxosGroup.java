@@ -53,6 +53,9 @@ final class PaxosGroup implements ConsensusGroup {
     private volatile Optional<ReplicaRunner> running = Optional.empty();
 
     private volatile boolean electable = true;
+    /** Completes when {@link #open} has ended, with or without success. A close waits for it. */
+    private final CompletableFuture<Void> openEnded = new CompletableFuture<>();
+
     private CompletableFuture<Void> closed;
 
     PaxosGroup(ShardDescriptor shard, EngineParts engine) {
@@ -66,6 +69,14 @@ final class PaxosGroup implements ConsensusGroup {
     void open(GroupListener attached, PaxosSettings settings, Start start) throws IOException {
         listener = attached;
         runner = new ReplicaRunner(name, id, engine, settings, attached);
+        try {
+            recoverAndStart(attached, start);
+        } finally {
+            openEnded.complete(null);
+        }
+    }
+
+    private void recoverAndStart(GroupListener attached, Start start) throws IOException {
         Recovered recovered;
         Optional<StateCheckpoint> checkpoint;
         if (engine.log().holds(id)) {
@@ -77,14 +88,21 @@ final class PaxosGroup implements ConsensusGroup {
             recovered = recover(firstState(start, checkpoint));
         }
         long index = checkpoint.map(StateCheckpoint::index).orElse(-1L);
+        startUnlessClosed(new Recovered(recovered.state(), recovered.votes(), index));
+        passElectable();
+    }
+
+    private synchronized void startUnlessClosed(Recovered recovered) throws IOException {
+        if (closed != null) {
+            throw new IOException("shard " + shard.shard() + " was closed while it was being opened");
+        }
         try {
-            runner.start(disk, new Recovered(recovered.state(), recovered.votes(), index));
+            runner.start(disk, recovered);
         } catch (IllegalArgumentException e) {
             throw new IOException(
                     "the checkpoint of shard " + shard.shard() + " does not fit its Paxos log: " + e.getMessage(), e);
         }
         running = Optional.of(runner);
-        passElectable();
     }
 
     private AcceptorState firstState(Start start, Optional<StateCheckpoint> checkpoint) {
@@ -115,7 +133,7 @@ final class PaxosGroup implements ConsensusGroup {
     synchronized CompletableFuture<Void> close() {
         if (closed == null) {
             running = Optional.empty();
-            closed = runner.close().whenComplete((done, failure) -> {
+            closed = openEnded.thenCompose(ended -> runner.close()).whenComplete((done, failure) -> {
                 if (disk != null) {
                     disk.close();
                 }

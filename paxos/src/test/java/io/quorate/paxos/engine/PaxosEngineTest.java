@@ -363,6 +363,23 @@ class PaxosEngineTest {
     }
 
     @Test
+    void aCloseDuringTheRestoreWaitsForItAndTheGroupOpensAgain() throws IOException {
+        Node node = nodes.node(THREE.get(0));
+        node.attached = replica -> replica.restoring = () -> {
+            ((PaxosGroup) replica.group).close();
+            await().during(Duration.ofMillis(100)).atMost(Duration.ofSeconds(5)).until(() -> !replica.closed);
+        };
+        assertThatThrownBy(() -> node.engine.open(SHARD, Start.BOOTSTRAP))
+                .hasMessageContaining("closed while it was being opened");
+        assertThat(node.replica(SHARD).closed).isTrue();
+        assertThat(node.replica(SHARD).group.status()).isEqualTo(Status.CLOSED);
+        node.attached = replica -> {};
+        bootstrap(SHARD);
+        append(SHARD, "a");
+        awaitEverywhere(SHARD, "a");
+    }
+
+    @Test
     void aGroupWhoseCheckpointIsLostIsRefusedAndItsListenerClosed() throws IOException {
         Node node = bootstrap(SHARD);
         append(SHARD, "a");
