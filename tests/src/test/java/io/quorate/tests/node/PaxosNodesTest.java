@@ -10,6 +10,9 @@ class PaxosNodesTest {
     class Subscriptions extends SubscriptionTest {}
 
     @Nested
+    class MutualTls extends MutualTlsTest {}
+
+    @Nested
     class Restores extends RestoreTest {}
 
     @Nested
