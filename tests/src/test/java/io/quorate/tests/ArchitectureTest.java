@@ -39,6 +39,7 @@ class ArchitectureTest {
         "io.quorate.wal.codec..",
         "io.quorate.wal.merge..",
         "io.quorate.wal.slot..",
+        "io.quorate.wal.membership..",
         "io.quorate.wal.ship..",
         "io.quorate.wal.stripe",
         "io.quorate.paxos.core..",

@@ -1,0 +1,9 @@
+package io.quorate.wal.membership;
+
+/** Timings of the membership protocol. All members of a cluster should use the same. */
+public enum MembershipPreset {
+    /** One probe a second, for round trips far below 500 ms. */
+    LAN,
+    /** One probe in five seconds, for round trips far below 3 s. */
+    WAN
+}
