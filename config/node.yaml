@@ -43,6 +43,9 @@ http: 127.0.0.1:7101
 # That saves messages and fsyncs; an append takes up to as much longer when a follower of that majority stalls. 0ms sends all at once.
 # sendDelay: 10ms
 
+# How fast nodes suspect each other in 'quorate members': lan probes every second, wan every five. Use the same on all nodes.
+# membership: lan
+
 # Caches and write buffers of all shards together; while the disk is behind, up to 1.6 times as much.
 # memory: 224MiB
 

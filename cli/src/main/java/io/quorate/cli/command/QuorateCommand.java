@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import io.quorate.cli.command.bench.BenchCommand;
 import io.quorate.cli.command.cluster.InitCommand;
 import io.quorate.cli.command.cluster.LeaderCommand;
+import io.quorate.cli.command.cluster.MembersCommand;
 import io.quorate.cli.command.cluster.NodeCommand;
 import io.quorate.cli.command.cluster.NodesCommand;
 import io.quorate.cli.command.cluster.PeersCommand;
@@ -49,6 +50,7 @@ import picocli.CommandLine.Command;
             InitCommand.class,
             StatusCommand.class,
             NodesCommand.class,
+            MembersCommand.class,
             ShardsCommand.class,
             PeersCommand.class,
             TopologyCommand.class,

@@ -18,6 +18,16 @@ final class MetricHelp {
             Map.entry("quorate_batcher_queued_records", "Records that wait on the leader."),
             Map.entry("quorate_checkpoint_age_seconds", "Since the last checkpoint, or since the shard was opened."),
             Map.entry("quorate_checkpoint_seconds", "Making a checkpoint durable."),
+            Map.entry("quorate_members", "Members in each state (alive, suspect, dead, left), as this node sees them."),
+            Map.entry(
+                    "quorate_members_local_health",
+                    "0 to 8; above 0, this node misses answers and probes more slowly."),
+            Map.entry("quorate_members_coordinator", "1 if this node is the unfenced coordinator."),
+            Map.entry("quorate_members_sent_total", "Membership messages sent."),
+            Map.entry("quorate_members_received_total", "Membership messages received."),
+            Map.entry("quorate_members_failed_probes_total", "Probes by this node that got no answer."),
+            Map.entry("quorate_members_refutations_total", "Claims about this node that it refuted."),
+            Map.entry("quorate_members_dropped_total", "Membership messages dropped, by reason."),
             Map.entry("quorate_read_probe_seconds", "A round that confirms the leader for linearizable reads."),
             Map.entry("quorate_rejects_total", "Appends that were rejected, by reason."),
             Map.entry(

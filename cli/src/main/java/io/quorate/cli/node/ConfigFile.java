@@ -2,6 +2,7 @@ package io.quorate.cli.node;
 
 import io.quorate.archive.s3.S3Access;
 import io.quorate.cli.setting.AddressText;
+import io.quorate.cli.setting.Keywords;
 import io.quorate.cli.setting.NumberText;
 import io.quorate.cli.setting.PathText;
 import io.quorate.cli.tls.TlsException;
@@ -11,6 +12,7 @@ import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.cli.yaml.YamlFile;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.membership.MembershipPreset;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,6 +93,8 @@ public final class ConfigFile {
                 .orElse(DaemonConfig.DEFAULT_DRAIN);
         Duration sendDelay = root.optional("sendDelay", DurationText.within(Duration.ZERO, preset.mostSendDelay()))
                 .orElse(preset.sendDelay());
+        MembershipPreset membership =
+                root.optional("membership", ConfigFile::membership).orElse(MembershipPreset.LAN);
         Limits limits = root.section("limits")
                 .flatMap(section -> limits(section, preset))
                 .orElse(preset.limits());
@@ -118,7 +122,16 @@ public final class ConfigFile {
                 s3,
                 promoteStandbysAfter,
                 drain,
-                sendDelay));
+                sendDelay,
+                membership));
+    }
+
+    private static MembershipPreset membership(String text) {
+        return switch (Keywords.normalize(text)) {
+            case "lan" -> MembershipPreset.LAN;
+            case "wan" -> MembershipPreset.WAN;
+            default -> throw new IllegalArgumentException("there is no preset '" + text + "', only lan, wan");
+        };
     }
 
     private static ListenAddress bindable(String text) {

@@ -4,6 +4,7 @@ import io.quorate.archive.s3.S3Access;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.membership.MembershipPreset;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import java.util.Optional;
  * @param promoteStandbysAfter silence of their primaries after which standbys take their place, 15 s to 24 h; empty for never
  * @param drain for how long a stop may hand over what the node leads, 1 ms to 1 h
  * @param sendDelay as {@link io.quorate.statemachine.raft.RatisSettings#sendDelay}
+ * @param membership timings of the membership protocol
  */
 public record DaemonConfig(
         NodeId node,
@@ -50,7 +52,8 @@ public record DaemonConfig(
         S3Access s3,
         Optional<Duration> promoteStandbysAfter,
         Duration drain,
-        Duration sendDelay) {
+        Duration sendDelay,
+        MembershipPreset membership) {
     static final long DEFAULT_MEMORY = 224L << 20;
     static final long LEAST_MEMORY = 32L << 20;
     static final long MOST_MEMORY = 1L << 40;

@@ -75,6 +75,7 @@ public final class NodeDaemon implements AutoCloseable {
             measure("certificate", () -> TlsManagers.certificateExpiry(files));
             measure("ca", () -> TlsManagers.authorityExpiry(files));
         });
+        new MembershipMetrics(metrics, () -> node.flatMap(QuorateNode::membership)).register();
         Optional<ShipSeal> seal = config.shippingKey().map(ShippingKey::seal);
         if (config.http().isPresent()) {
             WalEndpoint standbys = new WalEndpoint(seal, () -> node.flatMap(QuorateNode::standbys));
@@ -104,7 +105,8 @@ public final class NodeDaemon implements AutoCloseable {
                 new ShippingConfig(
                         seal.map(key -> new HttpShipping(key, tls.map(TlsMaterial::context))),
                         new ArchivePlaces(config.archiveKey().map(ArchiveKey::read), config.s3())::open,
-                        config.promoteStandbysAfter()));
+                        config.promoteStandbysAfter()),
+                config.membership());
         QuorateNode opened = listening("listen", "listen", config.listen(), () -> new QuorateNode(settings));
         node = Optional.of(opened);
         health.watch(opened.identity().peer(), opened::host, opened::problem);

@@ -81,6 +81,7 @@ class CommandAnswersTest {
                 "init",
                 "status",
                 "nodes list",
+                "members",
                 "nodes add " + nodes.address(2),
                 "nodes zone n2 rack-a",
                 "nodes chunks n2 normal",

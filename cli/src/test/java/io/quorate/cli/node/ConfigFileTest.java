@@ -9,6 +9,7 @@ import io.quorate.cli.tls.TestCertificates;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigProblem;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.membership.MembershipPreset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +69,7 @@ class ConfigFileTest {
                 diskReserve: 1GiB
                 drain: 250ms
                 sendDelay: 0ms
+                membership: wan
                 promoteStandbysAfter: 90s
                 tls:
                   certificate: n1.crt
@@ -91,6 +93,7 @@ class ConfigFileTest {
         assertThat(config.diskReserveBytes()).isEqualTo(1 << 30);
         assertThat(config.drain()).isEqualTo(Duration.ofMillis(250));
         assertThat(config.sendDelay()).isZero();
+        assertThat(config.membership()).isEqualTo(MembershipPreset.WAN);
         assertThat(config.promoteStandbysAfter()).contains(Duration.ofSeconds(90));
         assertThat(config.tls()).hasValueSatisfying(tls -> {
             assertThat(tls.privateKey()).isEqualTo(directory.resolve("n1.key"));
@@ -210,6 +213,7 @@ class ConfigFileTest {
                 "shippingKey: none   | none cannot be read",
                 "archiveKey: n.yaml  | n.yaml cannot be read",
                 "sendDelay: 1s       | and 37ms",
+                "membership: moon    | only lan, wan",
                 "s3: {endpoint: x}   | 'x' is no address such as https://s3.example.org",
             })
     void aBadSettingIsNamedByItsLine(String line, String message) {

@@ -16,6 +16,7 @@ import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.node.ops.ArchiveChecks;
 import io.quorate.statemachine.node.ops.ForkOperations;
+import io.quorate.statemachine.node.ops.MembersOperations;
 import io.quorate.statemachine.node.ops.OutcomeOperations;
 import io.quorate.statemachine.node.ops.SlotOperations;
 import io.quorate.statemachine.node.ops.TailOperations;
@@ -31,6 +32,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.membership.MembershipView;
 import io.quorate.wal.slot.EntryOutcomes;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.chunk.ChunkUse;
@@ -156,6 +158,11 @@ public final class ClusterAdmin implements AutoCloseable {
     /** Nodes registered in the cluster: {@code peer}, {@code address}; {@code zone} and {@code chunks} where they are set. */
     public JsonNode nodes() {
         return calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), calls.deadline());
+    }
+
+    /** Which nodes seem alive to the first seed that answers. Needs no leader and no majority. */
+    public MembershipView membership() {
+        return MembersOperations.ask(calls, seeds);
     }
 
     /** Makes the node at an address part of the cluster, and a member of no shard; again is a no-op. */

@@ -11,6 +11,7 @@ import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
+import io.quorate.wal.membership.MembershipPreset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import java.util.function.Supplier;
  * @param diskReserveBytes appends are refused when less is free
  * @param tls of all connections
  * @param shipping to places outside of the cluster
+ * @param membership timings of the membership protocol, if the node has one
  */
 public record NodeConfig(
         NodeId node,
@@ -47,7 +49,8 @@ public record NodeConfig(
         long checkpointBytes,
         long diskReserveBytes,
         Optional<TlsFiles> tls,
-        ShippingConfig shipping) {
+        ShippingConfig shipping,
+        MembershipPreset membership) {
     public NodeConfig {
         Objects.requireNonNull(node, "node");
         NodeAddress.checkAdvertised(address);
@@ -57,7 +60,38 @@ public record NodeConfig(
         Objects.requireNonNull(raft, "raft");
         Objects.requireNonNull(tls, "tls");
         Objects.requireNonNull(shipping, "shipping");
+        Objects.requireNonNull(membership, "membership");
         applications.create(MetadataShard.APPLICATION);
+    }
+
+    /** A node with the membership timings of a local network. */
+    public NodeConfig(
+            NodeId node,
+            String address,
+            String listen,
+            Path dataDirectory,
+            StateStoreFactory stores,
+            ApplicationCatalog applications,
+            RatisSettings raft,
+            Duration checkpointInterval,
+            long checkpointBytes,
+            long diskReserveBytes,
+            Optional<TlsFiles> tls,
+            ShippingConfig shipping) {
+        this(
+                node,
+                address,
+                listen,
+                dataDirectory,
+                stores,
+                applications,
+                raft,
+                checkpointInterval,
+                checkpointBytes,
+                diskReserveBytes,
+                tls,
+                shipping,
+                MembershipPreset.LAN);
     }
 
     /** A node that reaches standbys as it reaches other nodes, and encrypts no archive. */

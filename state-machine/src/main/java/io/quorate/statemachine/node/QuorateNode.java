@@ -16,6 +16,7 @@ import io.quorate.statemachine.node.ops.NodeOperations;
 import io.quorate.statemachine.node.ops.PreloadOperations;
 import io.quorate.statemachine.node.watch.CertificateWatch;
 import io.quorate.statemachine.node.watch.ChunkHosts;
+import io.quorate.statemachine.node.watch.MembershipWatch;
 import io.quorate.statemachine.node.watch.StandbyTakeover;
 import io.quorate.statemachine.node.watch.StandingWatch;
 import io.quorate.statemachine.raft.GrpcWiring;
@@ -37,6 +38,7 @@ import io.quorate.statemachine.stripe.GrpcChunkNodes;
 import io.quorate.statemachine.stripe.StripeKeeper;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.membership.MembershipService;
 import io.quorate.wal.stripe.chunk.NodeChunks;
 import io.quorate.wal.stripe.store.GroupSweep;
 import java.io.Closeable;
@@ -77,6 +79,7 @@ public final class QuorateNode implements AutoCloseable {
     private final AdminClient nodes;
     private final ShardReconciler reconciler;
     private final StandingWatch standing;
+    private final MembershipWatch members;
     private final StandbyShippers shippers;
     private final Optional<StandbyTakeover> takeover;
     private final ScheduledExecutorService background;
@@ -139,6 +142,11 @@ public final class QuorateNode implements AutoCloseable {
         }
 
         @Override
+        public Optional<MembershipService> membership() {
+            return members.service();
+        }
+
+        @Override
         public void join(ClusterId cluster) {
             QuorateNode.this.join(cluster);
         }
@@ -169,6 +177,7 @@ public final class QuorateNode implements AutoCloseable {
         this.config = config;
         this.own = own;
         this.opening = opening;
+        this.members = new MembershipWatch(config.address(), config.membership());
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
         this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
         this.chunkNodes = new GrpcChunkNodes(
@@ -233,6 +242,12 @@ public final class QuorateNode implements AutoCloseable {
                 background, self + "the look after standbys", this::ship, RECONCILE_MILLIS, TimeUnit.MILLISECONDS);
         PeriodicWork.start(
                 background, self + "the look at its standing", this::watch, RECONCILE_MILLIS, TimeUnit.MILLISECONDS);
+        PeriodicWork.start(
+                background,
+                self + "the update of its membership seeds",
+                () -> host().ifPresent(served -> members.poll(identity(), served.shards())),
+                RECONCILE_MILLIS,
+                TimeUnit.MILLISECONDS);
         config.tls()
                 .ifPresent(files -> PeriodicWork.start(
                         background,
@@ -252,6 +267,14 @@ public final class QuorateNode implements AutoCloseable {
     /** Its shards; empty while it is not part of a cluster, and once it was dismissed. */
     public Optional<RatisShardHost> host() {
         return Optional.ofNullable(host);
+    }
+
+    /**
+     * Which nodes seem alive. Present from shortly after the node begins to serve until it stops, if {@code quorate-gossip} is on the
+     * class path. The node sets the seeds and closes it.
+     */
+    public Optional<MembershipService> membership() {
+        return members.service();
     }
 
     /** Why this node serves nothing any more, if so: its cluster removed it, or has another process with its identity. */
@@ -395,6 +418,7 @@ public final class QuorateNode implements AutoCloseable {
             log.error("[{}] {}", config.node(), why);
             dismissal = Optional.of(why);
             host = null;
+            members.close();
             try {
                 left.close();
                 serveOperators();
@@ -411,6 +435,7 @@ public final class QuorateNode implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        members.close();
         background.shutdownNow();
         takeover.ifPresent(StandbyTakeover::close);
         keeper.close();

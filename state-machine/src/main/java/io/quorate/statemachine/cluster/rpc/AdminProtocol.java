@@ -29,6 +29,9 @@ public final class AdminProtocol {
     /** The operation that checks whether a node can write an archive. */
     public static final String ARCHIVE_CHECK = "archive.check";
 
+    /** The operation that returns which nodes seem alive to one node. */
+    public static final String MEMBERS = "members";
+
     /** The operation that tells which entries had no effect. */
     public static final String LOG_OUTCOMES = "log.outcomes";
 

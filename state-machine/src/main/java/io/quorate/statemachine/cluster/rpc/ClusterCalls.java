@@ -58,6 +58,7 @@ public final class ClusterCalls implements AutoCloseable {
             "entry.look",
             "skips.list",
             "skips.look",
+            AdminProtocol.MEMBERS,
             "nodes.list",
             "nodes.standing",
             "routes.list",

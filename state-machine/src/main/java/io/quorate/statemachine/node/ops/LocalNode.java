@@ -3,6 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
+import io.quorate.wal.membership.MembershipService;
 import java.util.Optional;
 
 /** The node itself, to its operations. */
@@ -26,6 +27,11 @@ public interface LocalNode {
 
     /** Why it has not begun to serve although it is part of a cluster. */
     default Optional<String> startFailure() {
+        return Optional.empty();
+    }
+
+    /** Its member of the membership protocol, if it runs one. */
+    default Optional<MembershipService> membership() {
         return Optional.empty();
     }
 

@@ -115,6 +115,7 @@ public final class NodeOperations implements AdminHandler {
         changes.put("skips.conclude", arguments -> skips().conclude(arguments));
         changes.put("entry.hold", arguments -> EntryOperations.hold(shardsOfMeant(arguments), arguments));
         changes.put("entry.settle", arguments -> EntryOperations.settle(shardsOfMeant(arguments), arguments));
+        reads.put(AdminProtocol.MEMBERS, arguments -> MembersOperations.answer(node));
         reads.put("nodes.list", arguments -> nodes().list());
         reads.put("nodes.standing", arguments -> nodes().standing(arguments));
         changes.put("nodes.register", arguments -> nodes().register(arguments));

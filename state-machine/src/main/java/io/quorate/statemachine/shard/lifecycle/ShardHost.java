@@ -16,6 +16,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -273,6 +274,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     GrpcPeerCalls peers() {
         return peers;
+    }
+
+    /** Returns a transport on this node's port for a protocol that is not an engine. */
+    public PeerTransport transportOf(String protocol) {
+        return transport.forEngine(protocol);
     }
 
     EngineTransport transport() {
