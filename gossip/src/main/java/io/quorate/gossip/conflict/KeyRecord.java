@@ -1,0 +1,327 @@
+package io.quorate.gossip.conflict;
+
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.merge.DataType;
+import io.quorate.wal.merge.Dot;
+import io.quorate.wal.merge.KeyState;
+import io.quorate.wal.merge.MergeCommand;
+import io.quorate.wal.merge.MergeCommand.Delete;
+import io.quorate.wal.merge.MergeCommand.Increment;
+import io.quorate.wal.merge.MergeCommand.Keep;
+import io.quorate.wal.merge.MergeCommand.Put;
+import io.quorate.wal.merge.MergeCommand.Restore;
+import io.quorate.wal.merge.MergeCommand.UpdateMap;
+import io.quorate.wal.merge.MergeCommand.UpdateSet;
+import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.Sibling;
+import io.quorate.wal.merge.VersionVector;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * All that is stored for one key, and the rules by which a write changes it. Concurrent writes commute, so replicas that apply the same
+ * writes once each, in any causal order, hold the same cells and live tallies. Mutable, and used by one thread.
+ *
+ * <p>A write removes the cells that it observed and adds cells under its own dot. That makes values a register with dotted version vectors
+ * (Preguiça et al., 2010), and sets and maps observed-remove types (Shapiro et al., 2011). Under causal delivery they need no tombstones.
+ *
+ * <pre>
+ * record     u8 version 1, origins, cells, tallies, tombstone (a list of at most one cell)
+ * cell       u8 type, name, value, dot, u64 stamp
+ * tally      dot, u64 stamp, total, floor sequence, floor, the vector of its deletions
+ * dot        index in origins, sequence
+ * </pre>
+ */
+final class KeyRecord {
+    private static final DataType[] TYPES = DataType.values();
+
+    private final List<Cell> cells;
+    /** In the order of their origins. */
+    private final List<Tally> tallies;
+    /** Under last writer wins, holds the winning write if that is a deletion. */
+    private final List<Cell> tombstone;
+
+    private KeyRecord(List<Cell> cells, List<Tally> tallies, List<Cell> tombstone) {
+        this.cells = cells;
+        this.tallies = tallies;
+        this.tombstone = tombstone;
+    }
+
+    static KeyRecord empty() {
+        return new KeyRecord(new ArrayList<>(1), new ArrayList<>(), new ArrayList<>());
+    }
+
+    static KeyRecord read(KeyView view, Bytes row) {
+        return view.get(row).map(KeyRecord::decode).orElseGet(KeyRecord::empty);
+    }
+
+    /**
+     * Applies a write.
+     *
+     * @param seen with the earlier writes of the dot's origin, the write's causal past
+     * @return whether the write left a tombstone
+     */
+    boolean apply(Effect effect, Dot dot, VersionVector seen, boolean lastWriterWins) {
+        MergeCommand command = effect.command();
+        Predicate<Dot> past =
+                other -> other.origin().equals(dot.origin()) ? other.sequence() <= dot.sequence() : seen.covers(other);
+        Optional<VersionVector> context = Effect.contextOf(command);
+        Predicate<Dot> observed = context.isPresent() ? context.get()::covers : past;
+        boolean buried = Effect.clears(command, DataType.COUNTER) && resetCounter(effect, dot, context.isEmpty());
+        cells.removeIf(cell -> !(lastWriterWins && cell.type() == DataType.VALUE)
+                && removes(command, cell)
+                && observed.test(cell.dot()));
+        add(command, dot, effect.stamp(), past);
+        if (lastWriterWins && Effect.clears(command, DataType.VALUE)) {
+            buried |= keepLastWriter(dot, effect.stamp());
+        }
+        cells.sort(Cell.ORDER);
+        return buried;
+    }
+
+    private static boolean removes(MergeCommand command, Cell cell) {
+        if (command instanceof UpdateSet set) {
+            return cell.type() == DataType.SET && (holds(set.add(), cell) || holds(set.remove(), cell));
+        }
+        if (command instanceof UpdateMap map) {
+            return cell.type() == DataType.MAP && (map.put().containsKey(cell.name()) || holds(map.remove(), cell));
+        }
+        return Effect.clears(command, cell.type());
+    }
+
+    private static boolean holds(List<Bytes> sorted, Cell cell) {
+        return Collections.binarySearch(sorted, cell.name()) >= 0;
+    }
+
+    private void add(MergeCommand command, Dot dot, long stamp, Predicate<Dot> past) {
+        if (command instanceof Put put) {
+            cells.add(new Cell(DataType.VALUE, Bytes.EMPTY, put.value(), dot, stamp));
+        } else if (command instanceof Increment increment) {
+            increment(dot, stamp, increment.delta(), past);
+        } else if (command instanceof UpdateSet set) {
+            addMembers(set.add(), Map.of(), dot, stamp);
+        } else if (command instanceof UpdateMap map) {
+            addMembers(List.of(), map.put(), dot, stamp);
+        } else if (command instanceof Restore restore) {
+            KeyState state = restore.state();
+            state.values()
+                    .forEach(value -> cells.add(new Cell(DataType.VALUE, Bytes.EMPTY, value.value(), dot, stamp)));
+            state.counter().ifPresent(value -> increment(dot, stamp, value, past));
+            addMembers(state.set(), state.map(), dot, stamp);
+        } else if (!(command instanceof Delete || command instanceof Keep)) {
+            throw new AssertionError("unhandled: " + command);
+        }
+    }
+
+    private void addMembers(Collection<Bytes> elements, Map<Bytes, Bytes> fields, Dot dot, long stamp) {
+        elements.forEach(element -> cells.add(new Cell(DataType.SET, element, Bytes.EMPTY, dot, stamp)));
+        fields.forEach((name, value) -> cells.add(new Cell(DataType.MAP, name, value, dot, stamp)));
+    }
+
+    private boolean keepLastWriter(Dot dot, long stamp) {
+        Cell deletion = new Cell(DataType.VALUE, Bytes.EMPTY, Bytes.EMPTY, dot, stamp);
+        Cell best = tombstone.isEmpty() || Cell.NEWEST_FIRST.compare(deletion, tombstone.get(0)) < 0
+                ? deletion
+                : tombstone.get(0);
+        boolean isValue = false;
+        for (Cell cell : cells) {
+            if (cell.type() == DataType.VALUE && Cell.NEWEST_FIRST.compare(cell, best) <= 0) {
+                best = cell;
+                isValue = true;
+            }
+        }
+        Cell winner = best;
+        cells.removeIf(cell -> cell.type() == DataType.VALUE && cell != winner);
+        tombstone.clear();
+        if (!isValue) {
+            tombstone.add(winner);
+        }
+        return winner == deletion;
+    }
+
+    private void increment(Dot dot, long stamp, long delta, Predicate<Dot> past) {
+        int at = 0;
+        while (at < tallies.size() && tallies.get(at).dot().origin().compareTo(dot.origin()) < 0) {
+            at++;
+        }
+        if (at < tallies.size() && tallies.get(at).dot().origin().equals(dot.origin())) {
+            tallies.set(at, tallies.get(at).add(dot, stamp, delta, past));
+        } else {
+            tallies.add(at, Tally.begin(dot, stamp, delta));
+        }
+    }
+
+    /** A write without a context also deletes its origin's increments that were logged, but not yet applied, when it was prepared. */
+    private boolean resetCounter(Effect effect, Dot dot, boolean includingOwn) {
+        boolean buried = false;
+        for (int i = 0; i < tallies.size(); i++) {
+            Tally tally = tallies.get(i);
+            for (Effect.Reset reset : effect.resets()) {
+                if (reset.dot().origin().equals(tally.dot().origin())) {
+                    tally = tally.reset(reset, dot);
+                }
+            }
+            if (includingOwn && tally.dot().origin().equals(dot.origin())) {
+                tally = tally.reset(new Effect.Reset(tally.dot(), tally.total()), dot);
+            }
+            tallies.set(i, tally);
+            buried |= !tally.isLive();
+        }
+        return buried;
+    }
+
+    /** Returns what a write that has observed these dots must carry to delete the counter. */
+    List<Effect.Reset> resets(VersionVector observed) {
+        return tallies.stream()
+                .filter(tally -> tally.isLive() && observed.covers(tally.dot()))
+                .map(tally -> new Effect.Reset(tally.dot(), tally.total()))
+                .toList();
+    }
+
+    /** Drops the tombstones of the given writes, and returns whether there were any. */
+    boolean collect(Predicate<Dot> stable) {
+        return tombstone.removeIf(cell -> stable.test(cell.dot()))
+                | tallies.removeIf(tally -> tally.isDeletedIn(stable));
+    }
+
+    boolean isEmpty() {
+        return cells.isEmpty() && tallies.isEmpty() && tombstone.isEmpty();
+    }
+
+    boolean exists() {
+        return !cells.isEmpty() || hasCounter();
+    }
+
+    boolean hasCounter() {
+        return !tallies.isEmpty() && tallies.stream().anyMatch(Tally::isLive);
+    }
+
+    boolean inConflict() {
+        if (cells.isEmpty()) {
+            return false;
+        }
+        return hasCounter()
+                || cells.get(0).type() != cells.get(cells.size() - 1).type()
+                || cells.size() > 1 && cells.get(1).type() == DataType.VALUE;
+    }
+
+    int count(DataType type) {
+        return type == DataType.COUNTER
+                ? hasCounter() ? 1 : 0
+                : (int) cells.stream().filter(cell -> cell.type() == type).count();
+    }
+
+    long counter() {
+        return tallies.stream().mapToLong(Tally::value).sum();
+    }
+
+    long contentBytes() {
+        return cells.stream()
+                .mapToLong(cell -> (long) cell.name().length() + cell.value().length())
+                .sum();
+    }
+
+    Optional<KeyState> state(Bytes key) {
+        if (!exists()) {
+            return Optional.empty();
+        }
+        List<Sibling> values = new ArrayList<>(1);
+        SortedSet<Bytes> set = new TreeSet<>();
+        SortedMap<Bytes, Bytes> map = new TreeMap<>();
+        VersionVector context = VersionVector.EMPTY;
+        long stamp = 0;
+        for (Cell cell : cells) {
+            switch (cell.type()) {
+                case VALUE -> values.add(new Sibling(cell.value(), cell.dot(), cell.stamp()));
+                case SET -> set.add(cell.name());
+                default -> map.putIfAbsent(cell.name(), cell.value());
+            }
+            context = context.with(cell.dot());
+            stamp = Math.max(stamp, cell.stamp());
+        }
+        for (Tally tally : tallies) {
+            if (tally.isLive()) {
+                context = context.with(tally.dot());
+                stamp = Math.max(stamp, tally.stamp());
+            }
+        }
+        OptionalLong counter = hasCounter() ? OptionalLong.of(counter()) : OptionalLong.empty();
+        return Optional.of(new KeyState(key, values, counter, set, map, context, stamp));
+    }
+
+    Bytes encode() {
+        List<Origin> origins = new ArrayList<>(2);
+        cells.forEach(cell -> addOrigin(origins, cell.dot()));
+        tallies.forEach(tally -> addOrigin(origins, tally.dot()));
+        tombstone.forEach(cell -> addOrigin(origins, cell.dot()));
+        BiConsumer<Encoder, Cell> cellWriter = (out, cell) -> {
+            out.u8(cell.type().ordinal()).bytes(cell.name()).bytes(cell.value());
+            writeDot(out, origins, cell.dot()).u64(cell.stamp());
+        };
+        return new Encoder()
+                .u8(Rows.VERSION)
+                .list(origins, (out, origin) -> origin.writeTo(out))
+                .list(cells, cellWriter)
+                .list(tallies, (out, tally) -> {
+                    writeDot(out, origins, tally.dot()).u64(tally.stamp()).number(tally.total());
+                    tally.deletedBy().writeTo(out.number(tally.floorSequence()).number(tally.floor()));
+                })
+                .list(tombstone, cellWriter)
+                .toBytes();
+    }
+
+    static KeyRecord decode(Bytes stored) {
+        return Decoder.decode("the stored state of a key", stored, in -> {
+            Rows.checkVersion(in);
+            List<Origin> origins = in.list(Origin::readFrom);
+            return new KeyRecord(
+                    in.list(from -> readCell(from, origins)),
+                    in.list(from -> readTally(from, origins)),
+                    in.list(from -> readCell(from, origins)));
+        });
+    }
+
+    private static void addOrigin(List<Origin> origins, Dot dot) {
+        if (!origins.contains(dot.origin())) {
+            origins.add(dot.origin());
+        }
+    }
+
+    private static Encoder writeDot(Encoder out, List<Origin> origins, Dot dot) {
+        return out.number(origins.indexOf(dot.origin())).number(dot.sequence());
+    }
+
+    private static Dot readDot(Decoder in, List<Origin> origins) {
+        int index = in.integer();
+        if (index < 0 || index >= origins.size()) {
+            throw in.corrupt("it names origin " + index + " of " + origins.size());
+        }
+        return new Dot(origins.get(index), in.counter());
+    }
+
+    private static Cell readCell(Decoder in, List<Origin> origins) {
+        int type = in.u8();
+        if (type >= TYPES.length || TYPES[type] == DataType.COUNTER) {
+            throw in.corrupt("a cell has type " + type);
+        }
+        return new Cell(TYPES[type], in.bytes(), in.bytes(), readDot(in, origins), in.u64());
+    }
+
+    private static Tally readTally(Decoder in, List<Origin> origins) {
+        return new Tally(
+                readDot(in, origins), in.u64(), in.number(), in.counter(), in.number(), VersionVector.readFrom(in));
+    }
+}

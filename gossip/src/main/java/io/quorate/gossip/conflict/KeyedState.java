@@ -1,0 +1,230 @@
+package io.quorate.gossip.conflict;
+
+import io.quorate.gossip.conflict.WriteRefusedException.Reason;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.merge.ConflictPolicy;
+import io.quorate.wal.merge.DataType;
+import io.quorate.wal.merge.Dot;
+import io.quorate.wal.merge.KeyState;
+import io.quorate.wal.merge.MergeCommand;
+import io.quorate.wal.merge.MergeCommand.Put;
+import io.quorate.wal.merge.MergeFunction;
+import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.VersionVector;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The write side of a replica's state: turns commands into replicated writes, applies writes, and collects tombstones. One thread owns
+ * it. Create a new one when the store is replaced.
+ *
+ * <p>The caller applies every write exactly once, after all writes of its {@code seen} vector and the earlier ones of its origin.
+ */
+public final class KeyedState {
+    /** Leaves room for the resets and for framing in a replicated batch of 8 MiB. */
+    private static final int MAX_COMMAND_BYTES = 7 << 20;
+
+    private static final String MAGIC = "QGKS";
+
+    private final Optional<MergeFunction> function;
+    private final boolean lastWriterWins;
+    private final HybridClock clock;
+    private final WriteLimits limits;
+    /** For each origin, the last tombstone row that was collected. It spares the store a scan over deleted rows. */
+    private final Map<Origin, Bytes> collected = new HashMap<>();
+    /** The highest stamp that was applied. Stored in the header. */
+    private long appliedStamp;
+    /** While this is false, a plain put has no counter to observe and is prepared without a read. Stored in the header. */
+    private boolean hasCounters;
+
+    private boolean headerChanged;
+
+    /** @throws CorruptFormatException if the store holds a state of an unknown version */
+    public KeyedState(ConflictPolicy policy, Optional<MergeFunction> function, KeyView initial) {
+        this.function = function;
+        lastWriterWins = policy.rule() == ConflictPolicy.Rule.LAST_WRITER_WINS;
+        clock = new HybridClock(policy.maxDriftMillis());
+        limits = new WriteLimits(policy);
+        initial.get(Rows.HEADER)
+                .ifPresent(row -> Decoder.decode("the header of a gossip state", row, this::readHeader));
+        clock.observe(appliedStamp);
+    }
+
+    /**
+     * Turns a client's command into a write to log. Earlier local writes need not have been applied yet.
+     *
+     * @param dot the identity that the write will have
+     * @param seen exactly the writes that the view holds
+     * @param nowMillis the wall clock
+     * @throws WriteRefusedException if the command is refused; the dot then stays unused
+     */
+    public Bytes prepare(KeyView view, Bytes encoded, Dot dot, VersionVector seen, long nowMillis) {
+        MergeCommand command = decode(encoded);
+        VersionVector observed = Effect.contextOf(command).orElse(seen);
+        if (observed != seen && !seen.covers(observed)) {
+            throw new WriteRefusedException(
+                    Reason.BEHIND,
+                    "this replica has not applied all writes of the context " + observed
+                            + "; try again, or write to the replica that answered the read");
+        }
+        long stamp = clock.next(nowMillis);
+        boolean resetsCounter = hasCounters && Effect.clears(command, DataType.COUNTER);
+        KeyRecord record = resetsCounter || limits.needsRecord(command)
+                ? KeyRecord.read(view, Rows.of(Rows.RECORDS, command.key()))
+                : KeyRecord.empty();
+        List<Effect.Reset> resets = resetsCounter ? record.resets(observed) : List.of();
+        try {
+            limits.admit(new Effect(stamp, resets, command), dot, seen, record);
+        } catch (WriteRefusedException e) {
+            if (e.reason() != Reason.TOO_MANY_SIBLINGS || !(command instanceof Put put)) {
+                throw e;
+            }
+            return prepare(view, mergeSiblings(view, put).orElseThrow(() -> e), dot, seen, nowMillis);
+        }
+        clock.observe(stamp);
+        return Effect.encode(stamp, resets, encoded);
+    }
+
+    /** Returns a put that replaces the stored siblings with their merge, if the shard's function can make room in that way. */
+    private Optional<Bytes> mergeSiblings(KeyView view, Put put) {
+        Optional<KeyState> stored =
+                KeyRecord.read(view, Rows.of(Rows.RECORDS, put.key())).state(put.key());
+        VersionVector context = put.context().orElseThrow();
+        if (function.isEmpty()
+                || stored.isEmpty()
+                || stored.get().types().size() > 1
+                || context.covers(stored.get().context())) {
+            return Optional.empty();
+        }
+        List<Bytes> values = new ArrayList<>(List.of(put.value()));
+        stored.get().values().stream()
+                .filter(sibling -> !context.covers(sibling.dot()))
+                .forEach(sibling -> values.add(sibling.value()));
+        return MergeFunctions.merge(function.get(), put.key(), values).map(merged -> new Put(
+                        put.key(), merged, Optional.of(context.join(stored.get().context())))
+                .encode());
+    }
+
+    private static MergeCommand decode(Bytes encoded) {
+        if (encoded.length() > MAX_COMMAND_BYTES) {
+            throw new WriteRefusedException(
+                    Reason.TOO_LARGE,
+                    "the command has " + encoded.length() + " bytes, and the limit is " + MAX_COMMAND_BYTES);
+        }
+        try {
+            return MergeCommand.decode(encoded);
+        } catch (CorruptFormatException e) {
+            throw new WriteRefusedException(Reason.MALFORMED, e.getMessage());
+        }
+    }
+
+    /**
+     * Applies a local or remote write, with one read of the store. No limit refuses it.
+     *
+     * @param seen the vector with which the write was prepared
+     * @throws CorruptFormatException if the write or the key's record is garbled
+     */
+    public void apply(KeyStore store, Dot dot, VersionVector seen, Bytes write) {
+        Effect effect = Effect.decode(write);
+        Bytes key = effect.command().key();
+        Bytes row = Rows.of(Rows.RECORDS, key);
+        KeyRecord record = KeyRecord.read(store, row);
+        boolean wasInConflict = record.inConflict();
+        if (record.apply(effect, dot, seen, lastWriterWins)) {
+            store.put(Rows.tombstone(dot.origin(), dot.sequence()), key);
+        }
+        save(store, row, record);
+        if (record.inConflict() && !wasInConflict) {
+            store.put(Rows.of(Rows.CONFLICTS, key), Bytes.EMPTY);
+        } else if (wasInConflict && !record.inConflict()) {
+            store.delete(Rows.of(Rows.CONFLICTS, key));
+        }
+        limits.applied(dot);
+        clock.observe(effect.stamp());
+        appliedStamp = Math.max(appliedStamp, effect.stamp());
+        hasCounters |= record.hasCounter();
+        headerChanged = true;
+    }
+
+    /** Adds the clock to the open batch. Call it before each batch is written. */
+    public void finishBatch(KeyStore store) {
+        if (headerChanged) {
+            Encoder out = new Encoder();
+            MAGIC.chars().forEach(out::u8);
+            store.put(
+                    Rows.HEADER,
+                    out.u8(Rows.VERSION).u64(appliedStamp).flag(hasCounters).toBytes());
+            headerChanged = false;
+        }
+    }
+
+    private KeyedState readHeader(Decoder in) {
+        if (!MAGIC.chars().allMatch(letter -> in.u8() == letter)) {
+            throw in.corrupt("it does not begin with " + MAGIC);
+        }
+        Rows.checkVersion(in);
+        appliedStamp = in.u64();
+        hasCounters = in.flag();
+        return this;
+    }
+
+    /** Returns how long a remote write must wait until its stamp is within the drift bound; 0 if it may be applied now. */
+    public long delayMillis(Bytes write, long nowMillis) {
+        return clock.delayMillis(Effect.stampOf(write), nowMillis);
+    }
+
+    /** Notes a peer's wall clock. While this replica is beyond the drift bound ahead of most peers that it hears, it refuses writes. */
+    public void observeClock(Origin peer, long theirMillis, long nowMillis) {
+        clock.observePeer(peer, theirMillis, nowMillis);
+    }
+
+    /**
+     * Drops tombstones that no write can contradict any more.
+     *
+     * @param stable writes that are in the causal past of every write that this state has yet to apply
+     * @param limit the most deletions to handle
+     * @return how many were handled; more may be left if that is the limit
+     */
+    public int collect(KeyStore store, VersionVector stable, int limit) {
+        List<Map.Entry<Bytes, Bytes>> rows = new ArrayList<>();
+        for (Dot last : stable.dots()) {
+            if (rows.size() >= limit) {
+                break;
+            }
+            Bytes from = collected.getOrDefault(last.origin(), Rows.tombstone(last.origin(), 0));
+            Bytes to = Rows.tombstone(last.origin(), last.sequence() + 1);
+            if (from.compareTo(to) < 0) {
+                store.scan(from, Optional.of(to), (row, key) -> {
+                    if (!row.equals(from)) {
+                        rows.add(Map.entry(row, key));
+                        collected.put(last.origin(), row);
+                    }
+                    return rows.size() < limit;
+                });
+            }
+        }
+        for (Map.Entry<Bytes, Bytes> tombstone : rows) {
+            Bytes row = Rows.of(Rows.RECORDS, tombstone.getValue());
+            KeyRecord record = KeyRecord.read(store, row);
+            if (record.collect(stable::covers)) {
+                save(store, row, record);
+            }
+            store.delete(tombstone.getKey());
+        }
+        return rows.size();
+    }
+
+    private static void save(KeyStore store, Bytes row, KeyRecord record) {
+        if (record.isEmpty()) {
+            store.delete(row);
+        } else {
+            store.put(row, record.encode());
+        }
+    }
+}

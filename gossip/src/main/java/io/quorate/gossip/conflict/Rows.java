@@ -1,0 +1,56 @@
+package io.quorate.gossip.conflict;
+
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.merge.Origin;
+
+/**
+ * The layout of the state. The first byte of a row's key names its table.
+ *
+ * <pre>
+ * 'c'                       "QGKS", u8 version 1, u64 hybrid clock, flag: has a counter ever been written
+ * 'k' key                   a {@link KeyRecord}
+ * 't' origin u64 sequence   the key in which that write left a tombstone
+ * 'x' key                   no bytes; the key has several values or types
+ * </pre>
+ */
+final class Rows {
+    static final Bytes HEADER = Bytes.utf8("c");
+    static final char RECORDS = 'k';
+    static final char CONFLICTS = 'x';
+    static final int VERSION = 1;
+
+    private static final char TOMBSTONES = 't';
+
+    private Rows() {}
+
+    static Bytes of(char table, Bytes key) {
+        byte[] row = new byte[1 + key.length()];
+        row[0] = (byte) table;
+        key.copyTo(row, 1);
+        return Bytes.wrap(row);
+    }
+
+    static Bytes keyOf(Bytes row) {
+        return row.slice(1, row.length() - 1);
+    }
+
+    /** Returns the first row after a table. */
+    static Bytes end(char table) {
+        return Bytes.wrap(new byte[] {(byte) (table + 1)});
+    }
+
+    static Bytes tombstone(Origin origin, long sequence) {
+        Encoder out = new Encoder().u8(TOMBSTONES);
+        origin.writeTo(out);
+        return out.u64(sequence).toBytes();
+    }
+
+    static void checkVersion(Decoder in) {
+        int version = in.u8();
+        if (version != VERSION) {
+            throw in.corrupt("its version is " + version + ", and this build knows version " + VERSION);
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.quorate.gossip.conflict;
+
+import io.quorate.gossip.conflict.WriteRefusedException.Reason;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.merge.ConflictPolicy;
+import io.quorate.wal.merge.DataType;
+import io.quorate.wal.merge.Dot;
+import io.quorate.wal.merge.MergeCommand;
+import io.quorate.wal.merge.MergeCommand.Increment;
+import io.quorate.wal.merge.MergeCommand.Keep;
+import io.quorate.wal.merge.MergeCommand.Put;
+import io.quorate.wal.merge.MergeCommand.Restore;
+import io.quorate.wal.merge.MergeCommand.UpdateMap;
+import io.quorate.wal.merge.MergeCommand.UpdateSet;
+import io.quorate.wal.merge.VersionVector;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Refuses a local write that does not fit its key's type or would make the key too large. Only the writer checks: a key may exceed a limit
+ * through concurrent writes, and then accepts the writes that do not make it larger.
+ */
+final class WriteLimits {
+    /** The most bytes of values, elements and fields in one key. Every write rewrites its key's record. */
+    static final int MAX_CONTENT_BYTES = 1 << 20;
+
+    static final int MAX_MEMBERS = 10_000;
+
+    private final int maxSiblings;
+    private final boolean lastWriterWins;
+    /** What local writes that are prepared, but not yet applied, may add to each key. */
+    private final Map<Bytes, Growth> pendingByKey = new HashMap<>();
+
+    private final Deque<Pending> pending = new ArrayDeque<>();
+
+    private record Growth(long cells, long bytes) {
+        static final Growth NONE = new Growth(0, 0);
+
+        Growth plus(Growth other, int sign) {
+            return new Growth(cells + sign * other.cells, bytes + sign * other.bytes);
+        }
+    }
+
+    private record Pending(Dot dot, Bytes key, Growth growth) {}
+
+    WriteLimits(ConflictPolicy policy) {
+        maxSiblings = policy.maxSiblings();
+        lastWriterWins = policy.rule() == ConflictPolicy.Rule.LAST_WRITER_WINS;
+    }
+
+    /** Returns whether {@link #admit} looks at the key's record. A plain put or delete cannot make it grow beyond one value. */
+    boolean needsRecord(MergeCommand command) {
+        return command instanceof Put put
+                ? put.context().isPresent() && !lastWriterWins
+                : !Effect.clears(command, DataType.VALUE) && !(command instanceof Keep);
+    }
+
+    /** Checks a write and reserves its growth. The record is the caller's own copy, which this changes. */
+    void admit(Effect effect, Dot dot, VersionVector seen, KeyRecord record) {
+        MergeCommand command = effect.command();
+        if (command instanceof Put put) {
+            checkBytes(put.value().length());
+            if (needsRecord(put)) {
+                admitGrowth(DataType.VALUE, effect, dot, seen, record);
+            }
+        } else if (command instanceof Increment increment) {
+            checkType(DataType.COUNTER, command, record);
+            long before = record.counter();
+            if (increment.delta() > 0 != before + increment.delta() > before) {
+                throw new WriteRefusedException(
+                        Reason.TOO_LARGE, "adding " + increment.delta() + " to " + before + " overflows the counter");
+            }
+        } else if (command instanceof UpdateSet || command instanceof UpdateMap) {
+            DataType type = command instanceof UpdateSet ? DataType.SET : DataType.MAP;
+            checkType(type, command, record);
+            admitGrowth(type, effect, dot, seen, record);
+        } else if (command instanceof Restore restore
+                && lastWriterWins
+                && restore.state().values().size() > 1) {
+            throw new WriteRefusedException(
+                    Reason.TOO_MANY_SIBLINGS,
+                    "the key has " + restore.state().values().size() + " siblings, and a last-writer-wins shard keeps"
+                            + " one; load it into a shard with conflicts=siblings");
+        }
+    }
+
+    private void admitGrowth(DataType type, Effect effect, Dot dot, VersionVector seen, KeyRecord record) {
+        Bytes key = effect.command().key();
+        int cellsBefore = record.count(type);
+        long bytesBefore = record.contentBytes();
+        record.apply(effect, dot, seen, lastWriterWins);
+        Growth reserved = pendingByKey.getOrDefault(key, Growth.NONE);
+        long cells = record.count(type) + reserved.cells();
+        long bytes = record.contentBytes() + reserved.bytes();
+        if (type == DataType.VALUE && cells > Math.max(maxSiblings, cellsBefore)) {
+            throw new WriteRefusedException(
+                    Reason.TOO_MANY_SIBLINGS,
+                    "the key would have " + cells + " siblings, and the limit is " + maxSiblings
+                            + "; read it, and write with the context of that read");
+        }
+        if (cells > Math.max(MAX_MEMBERS, cellsBefore)) {
+            throw new WriteRefusedException(
+                    Reason.TOO_LARGE,
+                    "the " + type + " would have " + cells + " members, and the limit is " + MAX_MEMBERS
+                            + "; spread them over several keys");
+        }
+        if (bytes > bytesBefore) {
+            checkBytes(bytes);
+        }
+        // Pending puts with the same context each replace the same values, so each counts in full.
+        Growth growth = effect.command() instanceof Put put
+                ? new Growth(1, put.value().length())
+                : new Growth(
+                        Math.max(0, record.count(type) - cellsBefore),
+                        Math.max(0, record.contentBytes() - bytesBefore));
+        if (!growth.equals(Growth.NONE)) {
+            pending.add(new Pending(dot, key, growth));
+            pendingByKey.put(key, reserved.plus(growth, 1));
+        }
+    }
+
+    /** Releases the reservations up to a write that was applied. */
+    void applied(Dot dot) {
+        while (!pending.isEmpty()
+                && pending.peek().dot().sequence() <= dot.sequence()
+                && pending.peek().dot().origin().equals(dot.origin())) {
+            Pending done = pending.remove();
+            Growth left = pendingByKey.remove(done.key()).plus(done.growth(), -1);
+            if (!left.equals(Growth.NONE)) {
+                pendingByKey.put(done.key(), left);
+            }
+        }
+    }
+
+    private static void checkType(DataType type, MergeCommand command, KeyRecord record) {
+        if (record.exists() && record.count(type) == 0) {
+            throw new WriteRefusedException(
+                    Reason.WRONG_TYPE,
+                    "the key is of type "
+                            + record.state(command.key()).orElseThrow().types() + ", not a " + type
+                            + "; delete it first, or use another key");
+        }
+    }
+
+    private static void checkBytes(long bytes) {
+        if (bytes > MAX_CONTENT_BYTES) {
+            throw new WriteRefusedException(
+                    Reason.TOO_LARGE,
+                    "the key would hold " + bytes + " bytes, and the limit in a gossip shard is " + MAX_CONTENT_BYTES);
+        }
+    }
+}
