@@ -101,10 +101,10 @@ public final class GossipReplica {
     public void receive(Origin from, List<Message> messages) {
         for (Message message : messages) {
             PeerView peer = peers.get(from);
-            if (message instanceof Message.Reconfigure change) {
-                configure(change.replicas());
-            } else if (peer != null) {
+            if (peer != null) {
                 receive(peer, message);
+            } else if (message instanceof Message.Reconfigure change) {
+                configure(change.replicas());
             } else if (message instanceof Message.Status status && status.version() < replicas.version()) {
                 actions.add(new Action.Send(from, List.of(new Message.Reconfigure(replicas))));
             }
@@ -127,6 +127,8 @@ public final class GossipReplica {
         } else if (message instanceof Message.Range range) {
             antiEntropy.received(peer, range);
             peer.statusDue = true;
+        } else if (message instanceof Message.Reconfigure change) {
+            configure(change.replicas());
         } else {
             throw new AssertionError("unhandled: " + message);
         }
