@@ -1,0 +1,306 @@
+package io.quorate.tests.simulation.replication;
+
+import io.quorate.gossip.conflict.WriteRefusedException;
+import io.quorate.gossip.replication.Action;
+import io.quorate.gossip.replication.GossipReplica;
+import io.quorate.gossip.replication.LogRange;
+import io.quorate.gossip.replication.LogState;
+import io.quorate.gossip.replication.Message;
+import io.quorate.gossip.replication.ReplicaSet;
+import io.quorate.gossip.replication.StoredItem;
+import io.quorate.gossip.replication.WriteBatch;
+import io.quorate.gossip.replication.WriteRefusal;
+import io.quorate.tests.simulation.RuleViolation;
+import io.quorate.tests.simulation.Simulator;
+import io.quorate.tests.simulation.VirtualDisk;
+import io.quorate.tests.simulation.VirtualProcess;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.merge.Dot;
+import io.quorate.wal.merge.MergeCommand;
+import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.VersionVector;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/** One origin: its disk, which outlives crashes, and a shell with a core thread and an apply thread that lag each other. */
+final class GossipNode {
+    private record Waiting(long sequence, WriteConcern concern) {}
+
+    final Origin origin;
+    final int host;
+    final VirtualProcess process;
+    final VirtualDisk<StoredItem> disk;
+    LogState stored = LogState.EMPTY;
+    ReplicaState checkpoint;
+    ReplicaState state;
+    GossipReplica core;
+    long clockOffsetMillis;
+    int maxLagMillis = 2;
+
+    private final GossipCluster cluster;
+    private final Simulator simulator;
+    private final ReplicaSet addedBy;
+    private final List<WriteBatch> log = new ArrayList<>();
+    private final Deque<Runnable> events = new ArrayDeque<>();
+    private final Deque<WriteBatch> toApply = new ArrayDeque<>();
+    private final List<Waiting> waiting = new ArrayList<>();
+    private long lastPrepared;
+
+    GossipNode(GossipCluster cluster, Origin origin, int host, ReplicaSet addedBy) {
+        this.cluster = cluster;
+        this.simulator = cluster.simulator;
+        this.origin = origin;
+        this.host = host;
+        this.addedBy = addedBy;
+        this.process = new VirtualProcess(simulator);
+        this.disk = new VirtualDisk<>(simulator, simulator.oneOf(1, 5, 20), this::store);
+        this.checkpoint = new ReplicaState(cluster.policy);
+    }
+
+    private void store(StoredItem item) {
+        stored = stored.with(item);
+        if (item instanceof WriteBatch batch) {
+            log.add(batch);
+            cluster.history.stored(origin, batch);
+        } else {
+            log.removeIf(batch -> stored.floor().covers(batch.lastDot()));
+        }
+    }
+
+    VersionVector onDisk() {
+        return stored.durable().join(checkpoint.applied);
+    }
+
+    boolean hasJoined() {
+        return origin.joined() == 0
+                || stored.marker().filter(StoredItem.Marker::joined).isPresent();
+    }
+
+    void start() {
+        if (process.isUp()) {
+            return;
+        }
+        simulator.trace(() -> origin + " starts with " + stored);
+        process.start();
+        state = checkpoint.copy();
+        log.stream()
+                .filter(batch -> !checkpoint.applied.covers(batch.lastDot()))
+                .forEach(state::apply);
+        core = new GossipReplica(origin, addedBy, stored, checkpoint.applied, cluster.settings);
+        core.checkpointed(checkpoint.applied);
+        lastPrepared = core.lastProposed();
+        tick();
+    }
+
+    void crash() {
+        simulator.trace(() -> origin + " crashes");
+        process.crash();
+        if (disk.crash() > 0) {
+            simulator.count(GossipMilestone.UNSYNCED_WRITES_LOST);
+        }
+        events.clear();
+        toApply.clear();
+        waiting.clear();
+    }
+
+    private void tick() {
+        post(() -> core.tick(simulator.now()));
+        if (simulator.chance(0.1)) {
+            checkpoint = state.copy();
+            VersionVector vector = checkpoint.applied;
+            post(() -> core.checkpointed(vector));
+        }
+        process.after(cluster.settings.exchangeMillis(), this::tick);
+    }
+
+    private long clock() {
+        return 1_000_000 + simulator.now() + clockOffsetMillis;
+    }
+
+    /** Queues an event for the core's thread. */
+    void post(Runnable event) {
+        if (!process.isUp()) {
+            return;
+        }
+        events.add(event);
+        if (events.size() == 1) {
+            process.after(simulator.between(0, maxLagMillis), () -> {
+                while (!events.isEmpty()) {
+                    events.remove().run();
+                }
+                core.takeActions().forEach(this::perform);
+                waiting.removeIf(this::answer);
+            });
+        }
+    }
+
+    private boolean answer(Waiting write) {
+        boolean met = core.acknowledged(write.concern()) >= write.sequence();
+        if (met) {
+            cluster.acknowledged(new Dot(origin, write.sequence()), write.concern(), core.replicas());
+        }
+        return met;
+    }
+
+    /** Prepares commands as one batch. Returns false if all are refused. */
+    boolean write(WriteConcern concern, MergeCommand... commands) {
+        if (!process.isRunning() || core.refusal().isPresent()) {
+            if (process.isRunning() && core.refusal().equals(Optional.of(WriteRefusal.OVERLOADED))) {
+                simulator.count(GossipMilestone.OVERLOADED);
+            }
+            return false;
+        }
+        List<Bytes> writes = new ArrayList<>();
+        for (MergeCommand command : commands) {
+            Dot dot = new Dot(origin, lastPrepared + writes.size() + 1);
+            try {
+                writes.add(state.rules.prepare(state.store, command.encode(), dot, state.applied, clock()));
+                cluster.history.prepared(dot, state.applied, command);
+            } catch (WriteRefusedException e) {
+                simulator.trace(() -> origin + " refuses a write: " + e.getMessage());
+            }
+        }
+        if (!writes.isEmpty()) {
+            WriteBatch batch = new WriteBatch(origin, lastPrepared + 1, state.applied, writes);
+            simulator.trace(() -> batch + " after " + batch.seen() + ": " + List.of(commands));
+            lastPrepared = batch.last();
+            waiting.add(new Waiting(batch.last(), concern));
+            post(() -> core.propose(batch));
+        }
+        return !writes.isEmpty();
+    }
+
+    private void perform(Action action) {
+        simulator.trace(() -> origin + " " + action);
+        if (action instanceof Action.Persist persist) {
+            persist(persist.items());
+        } else if (action instanceof Action.Send send) {
+            send(send);
+        } else if (action instanceof Action.Deliver deliver) {
+            if (toApply.isEmpty()) {
+                process.after(simulator.between(0, maxLagMillis), this::applyNext);
+            }
+            toApply.addAll(deliver.batches());
+        } else if (action instanceof Action.ReadRange read) {
+            disk.access(() -> post(() -> core.rangeRead(read, read(read))));
+        } else if (action instanceof Action.Stable stable) {
+            cluster.checkStable(stable.frontier(), core.replicas());
+            if (state.collect(stable.frontier())) {
+                simulator.count(GossipMilestone.TOMBSTONE_COLLECTED);
+            }
+        } else if (action instanceof Action.FetchSnapshot fetch) {
+            fetch(fetch);
+        } else if (action instanceof Action.Halt halt) {
+            throw new IllegalStateException(halt.reason());
+        }
+    }
+
+    private void persist(List<StoredItem> items) {
+        for (int i = 0; i < items.size(); i++) {
+            if (!disk.append(items.get(i), i + 1 < items.size() ? () -> {} : () -> post(core::persisted))) {
+                simulator.count(GossipMilestone.DISK_FULL);
+                process.after(50, () -> persist(items));
+                return;
+            }
+        }
+    }
+
+    private void send(Action.Send send) {
+        for (Message message : send.messages()) {
+            if (message instanceof Message.Push push) {
+                push.batches()
+                        .forEach(batch -> RuleViolation.check(
+                                onDisk().covers(batch.lastDot()),
+                                GossipRule.ONLY_SYNCED_IS_SENT,
+                                () -> origin + " sends " + batch));
+            }
+        }
+        GossipNode to = cluster.nodes.get(send.to());
+        long sent = clock();
+        cluster.network.send(
+                host,
+                to.host,
+                () -> to.post(() -> {
+                    to.state.rules.observeClock(origin, sent, to.clock());
+                    to.core.receive(origin, send.messages());
+                }));
+    }
+
+    private LogRange read(Action.ReadRange request) {
+        if (!request.have().covers(stored.floor())) {
+            return LogRange.EMPTY;
+        }
+        List<WriteBatch> batches = new ArrayList<>();
+        int bytes = 0;
+        for (WriteBatch batch : log) {
+            if (!request.have().covers(batch.lastDot())) {
+                bytes += batch.sizeBytes();
+                if (!batches.isEmpty() && bytes > request.maxBytes()) {
+                    return new LogRange(batches, true);
+                }
+                batches.add(batch);
+                if (!batch.origin().equals(origin)) {
+                    simulator.count(GossipMilestone.RELAYED);
+                }
+            }
+        }
+        return new LogRange(batches, false);
+    }
+
+    private void applyNext() {
+        long delay = 0;
+        for (int most = simulator.between(1, 8); most > 0 && delay == 0 && !toApply.isEmpty(); most--) {
+            WriteBatch batch = toApply.peek();
+            delay = batch.origin().equals(origin)
+                    ? 0
+                    : Math.max(
+                            0,
+                            state.rules.delayMillis(
+                                    batch.writes().get(batch.writes().size() - 1), clock()));
+            if (delay == 0) {
+                state.apply(toApply.remove());
+            } else {
+                simulator.count(GossipMilestone.HELD_FOR_ITS_CLOCK);
+            }
+        }
+        VersionVector applied = state.applied;
+        post(() -> core.applied(applied));
+        if (!toApply.isEmpty()) {
+            process.after(Math.min(delay, 100) + simulator.between(0, maxLagMillis), this::applyNext);
+        }
+    }
+
+    private void fetch(Action.FetchSnapshot request) {
+        GossipNode source = cluster.nodes.get(request.from());
+        List<ReplicaState> arrived = new ArrayList<>();
+        cluster.network.send(
+                host,
+                source.host,
+                () -> source.process.run(() -> {
+                    ReplicaState snapshot = source.state.copy();
+                    cluster.network.send(source.host, host, () -> arrived.add(snapshot));
+                }));
+        process.after(simulator.between(20, 120), () -> {
+            Optional<ReplicaState> usable = arrived.stream()
+                    .filter(snapshot ->
+                            snapshot.applied.covers(request.atLeast()) && snapshot.applied.get(origin) >= lastPrepared)
+                    .findFirst();
+            usable.ifPresentOrElse(this::install, () -> post(core::snapshotFailed));
+        });
+    }
+
+    private void install(ReplicaState snapshot) {
+        simulator.trace(() -> origin + " installs " + snapshot.applied);
+        simulator.count(
+                lastPrepared > 0
+                        ? GossipMilestone.SNAPSHOT_AFTER_A_HANDOVER
+                        : GossipMilestone.SNAPSHOT_FOR_A_NEW_REPLICA);
+        checkpoint = snapshot;
+        state = snapshot.copy();
+        post(() -> core.snapshotInstalled(snapshot.applied));
+    }
+}

@@ -1,0 +1,23 @@
+package io.quorate.tests.simulation.replication;
+
+/** What every run must keep. */
+enum GossipRule {
+    /** A replica sends only batches that are on its disk. */
+    ONLY_SYNCED_IS_SENT,
+    /** A state takes each batch once, after all that the batch has seen. */
+    ONCE_IN_CAUSAL_ORDER,
+    /** An acknowledged write is on the disks of as many configured replicas as its concern demands. */
+    CONCERN_IS_MET,
+    /** Every configured replica that takes writes has the stable frontier. */
+    STABLE_IS_EVERYWHERE,
+    /** A state takes no batch that is concurrent with its stable frontier. */
+    STABLE_IS_FINAL,
+    /** An acknowledged write is lost only if all replicas that held it were removed. */
+    ACKNOWLEDGED_SURVIVES,
+    /** In the end, each state equals one that took the same writes and never collected a tombstone. */
+    EQUAL_STATE,
+    /** No deleted value or element is there in the end, no other element is missing, and the counter is the sum of its increments. */
+    WRITES_KEEP_THEIR_MEANING,
+    /** After the faults, all replicas join, get all writes, and collect their logs. */
+    PROGRESS
+}

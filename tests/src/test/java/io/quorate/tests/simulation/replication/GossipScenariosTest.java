@@ -1,0 +1,140 @@
+package io.quorate.tests.simulation.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.gossip.replication.LogState;
+import io.quorate.gossip.replication.ReplicationSettings;
+import io.quorate.gossip.replication.WriteRefusal;
+import io.quorate.tests.simulation.Simulator;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.merge.MergeCommand;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class GossipScenariosTest {
+    private static final Bytes KEY = Bytes.utf8("key");
+    private static final Bytes X = Bytes.utf8("x");
+    private static final Bytes Y = Bytes.utf8("y");
+
+    private final Simulator simulator = new Simulator(1);
+    private final GossipCluster cluster =
+            new GossipCluster(simulator, 3, new ReplicationSettings(100, 1_000, 3_000, 8_000, 8_000, 40_000), "lww");
+    private final GossipNode a = cluster.members().get(0);
+    private final GossipNode b = cluster.members().get(1);
+    private final GossipNode c = cluster.members().get(2);
+
+    private void write(GossipNode node, MergeCommand... commands) {
+        assertThat(node.write(WriteConcern.ONE, commands)).isTrue();
+        simulator.runFor(1_000);
+    }
+
+    @Test
+    void aDeletedValueDoesNotReturnWithALongAbsentReplica() {
+        write(c, new MergeCommand.Put(KEY, X));
+        cluster.network.isolate(c.host);
+        write(c, new MergeCommand.Put(KEY, Y));
+        write(a, new MergeCommand.Delete(KEY));
+        simulator.runFor(600_000);
+        assertThat(a.core.stable().get(a.origin)).isZero();
+        cluster.healAndCheck();
+        assertThat(cluster.members()).allMatch(node -> node.state.get(KEY).isEmpty());
+        assertThat(simulator.countOf(GossipMilestone.TOMBSTONE_COLLECTED)).isPositive();
+    }
+
+    @Test
+    void aRemovedReplicaCannotBringADeletedValueBackAndLearnsOfItsRemoval() {
+        cluster.network.isolate(c.host);
+        write(c, new MergeCommand.Put(KEY, X));
+        write(a, new MergeCommand.Put(KEY, Y), new MergeCommand.Delete(KEY));
+        cluster.remove(c);
+        simulator.runFor(1_000);
+        assertThat(a.core.stable().get(a.origin)).isEqualTo(2);
+        cluster.healAndCheck();
+        assertThat(a.state.get(KEY)).isEmpty();
+        assertThat(c.core.refusal()).contains(WriteRefusal.REMOVED);
+    }
+
+    @Test
+    void setsAndMapsConvergeAndKeepWhatARemovedReplicaAdded() {
+        write(
+                c,
+                new MergeCommand.UpdateSet(WriteHistory.SET, List.of(X, Y), List.of()),
+                new MergeCommand.UpdateMap(WriteHistory.MAP, Map.of(X, X, Y, X), List.of()));
+        cluster.network.isolate(a.host);
+        write(
+                c,
+                new MergeCommand.UpdateSet(WriteHistory.SET, List.of(X), List.of()),
+                new MergeCommand.UpdateMap(WriteHistory.MAP, Map.of(X, Y), List.of()));
+        write(
+                a,
+                new MergeCommand.UpdateSet(WriteHistory.SET, List.of(), List.of(X, Y)),
+                new MergeCommand.UpdateMap(WriteHistory.MAP, Map.of(), List.of(X, Y)));
+        cluster.remove(c);
+        cluster.add();
+        cluster.healAndCheck();
+        for (GossipNode node : cluster.members()) {
+            assertThat(node.state.get(WriteHistory.SET).orElseThrow().set()).containsExactly(X);
+            assertThat(node.state.get(WriteHistory.MAP).orElseThrow().map()).isEqualTo(Map.of(X, Y));
+        }
+    }
+
+    @Test
+    void writesCrossACutThroughAThirdReplicaAndConcernsCountTheConfigured() {
+        cluster.network.cut(a.host, c.host);
+        write(a, new MergeCommand.Put(KEY, X));
+        assertThat(c.state.get(KEY)).isPresent();
+        assertThat(a.core.holders(1)).containsExactly(a.origin, b.origin);
+        assertThat(a.core.acknowledged(WriteConcern.MAJORITY)).isEqualTo(1);
+        assertThat(a.core.acknowledged(WriteConcern.ALL)).isZero();
+    }
+
+    @Test
+    void aReturningReplicaHandsOverItsWritesBeforeItTakesASnapshot() {
+        write(a, new MergeCommand.Put(KEY, X));
+        simulator.runFor(5_000);
+        cluster.network.isolate(c.host);
+        write(c, new MergeCommand.Put(X, X));
+        write(a, new MergeCommand.Put(Y, Y));
+        cluster.add();
+        simulator.runFor(2_000);
+        cluster.remove(a);
+        cluster.remove(b);
+        simulator.runFor(1_000);
+        cluster.healAndCheck();
+        assertThat(simulator.countOf(GossipMilestone.SNAPSHOT_AFTER_A_HANDOVER)).isEqualTo(1);
+        assertThat(cluster.members()).allMatch(node -> node.state.liveRows().size() == 3);
+    }
+
+    @Test
+    void aBacklogHealsFasterThanItWasWrittenWithLittleWaitingInMemory() {
+        cluster.network.isolate(c.host);
+        for (int i = 0; i < 2_000; i++) {
+            assertThat(a.write(WriteConcern.ONE, new MergeCommand.Increment(WriteHistory.COUNTER, 1)))
+                    .isTrue();
+            simulator.runFor(2);
+        }
+        cluster.network.mendAll();
+        assertThat(simulator.runUntil(
+                        () -> {
+                            assertThat(c.core.durable().count() - c.state.applied.count())
+                                    .isLessThan(100);
+                            return c.state.applied.count() == 2_000;
+                        },
+                        4_000))
+                .isTrue();
+    }
+
+    @Test
+    void aReplicaWhoseLogWasLostHaltsWhenItHearsOfItsOwnWrites() {
+        write(a, new MergeCommand.Put(KEY, X));
+        a.crash();
+        a.stored = LogState.EMPTY;
+        a.checkpoint = new ReplicaState(cluster.policy);
+        a.start();
+        assertThatThrownBy(() -> simulator.runFor(1_000))
+                .hasMessageContaining("has 1 writes of " + a.origin + ", but its own log has only 0");
+    }
+}

@@ -1,0 +1,85 @@
+package io.quorate.tests.simulation.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.gossip.replication.GossipReplica;
+import io.quorate.tests.simulation.PatchedBuild;
+import io.quorate.tests.simulation.RuleViolation;
+import io.quorate.tests.simulation.SeedRuns;
+import io.quorate.tests.simulation.Simulator;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The random runs, unchanged, must find each planted bug. */
+@Tag("integration")
+class PlantedGossipBugsTest {
+    private static final int MAX_SEEDS = 500;
+
+    enum PlantedBug {
+        PUSHED_BEFORE_THE_SYNC(
+                GossipRule.ONLY_SYNCED_IS_SENT,
+                "GossipReplica",
+                "if (!joined) { throw",
+                "push(List.of(batch)); if (!joined) { throw"),
+        ONLY_THE_ORDER_OF_EACH_ORIGIN(
+                GossipRule.ONCE_IN_CAUSAL_ORDER, "CausalLog", "&& accepted.covers(batch.seen())", ""),
+        CONCERN_COUNTS_THE_REACHABLE(
+                GossipRule.CONCERN_IS_MET,
+                "GossipReplica",
+                "replicas.count(concern);",
+                "Math.min(replicas.count(concern), 1 + (int) peers().stream().filter(p -> p.silentMillis() < 200).count());"),
+        ACKNOWLEDGED_BEFORE_THE_SYNC(
+                GossipRule.CONCERN_IS_MET,
+                "PeerView",
+                "durable.join(status.durable())",
+                "durable.join(status.accepted())"),
+        FRONTIER_SKIPS_SILENT_REPLICAS(
+                GossipRule.STABLE_IS_EVERYWHERE,
+                "GossipReplica",
+                "frontier = frontier.meet(",
+                "frontier = nowMillis - peer.heardMillis > 200 ? frontier : frontier.meet("),
+        FRONTIER_IGNORES_WRITES_IN_FLIGHT(
+                GossipRule.STABLE_IS_FINAL, "PeerView", "&& appliedHere.covers(latest.get().accepted())", ""),
+        FRONTIER_IGNORES_THE_FENCE(
+                GossipRule.STABLE_IS_FINAL, "PeerView", "status.version() == currentVersion", "true"),
+        NEW_REPLICA_WRITES_AT_ONCE(GossipRule.STABLE_IS_FINAL, "GossipReplica", "self.joined() == 0 ||", "true ||"),
+        NO_RELAY_THROUGH_A_THIRD_REPLICA(
+                GossipRule.PROGRESS,
+                "AntiEntropy",
+                "!flowing.contains(dot.origin())",
+                "!flowing.contains(dot.origin()) && dot.origin().equals(peer.origin)");
+
+        private final GossipRule breaks;
+        private final PatchedBuild.Patch patch;
+
+        PlantedBug(GossipRule breaks, String className, String before, String after) {
+            this.breaks = breaks;
+            this.patch =
+                    PatchedBuild.Patch.ofMain("gossip", "io.quorate.gossip.replication." + className, before, after);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void someSeedBreaksTheExpectedRuleAndPassesWithoutTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
+        Consumer<Simulator> withBug =
+                PatchedBuild.load(RandomGossipRun.class, List.of(GossipReplica.class), List.of(bug.patch), directory);
+        OptionalLong seed = LongStream.range(0, MAX_SEEDS)
+                .filter(candidate -> SeedRuns.failureOf(withBug, new Simulator(candidate))
+                        .filter(failure -> failure instanceof RuleViolation broken
+                                && broken.rule().equals(bug.breaks.name()))
+                        .isPresent())
+                .findFirst();
+        assertThat(seed).as("a seed that breaks " + bug.breaks).isPresent();
+        System.out.println(bug + " breaks " + bug.breaks + " with seed " + seed.getAsLong());
+        assertThat(SeedRuns.failureOf(new RandomGossipRun(), new Simulator(seed.getAsLong())))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,182 @@
+package io.quorate.tests.simulation.replication;
+
+import io.quorate.gossip.replication.ReplicationSettings;
+import io.quorate.tests.simulation.Simulator;
+import io.quorate.tests.simulation.Swarm;
+import io.quorate.tests.simulation.VirtualNetwork;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.merge.MergeCommand;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** One run: 3 to 9 replicas take random writes under a random mix of faults, and must agree afterwards. */
+public final class RandomGossipRun implements Consumer<Simulator> {
+    private static final int FAULTS_MILLIS = 2_500;
+    private static final List<WriteConcern> CONCERNS =
+            List.of(WriteConcern.ONE, WriteConcern.MAJORITY, WriteConcern.quorum(2), WriteConcern.ALL);
+
+    private enum Fault {
+        BAD_LINKS,
+        ONE_WAY_CUT,
+        ISOLATE,
+        CRASH,
+        PAUSE,
+        SLOW,
+        HUNG_DISK,
+        FULL_DISK,
+        CLOCK,
+        ADD,
+        REMOVE,
+        WIPE,
+        LOSE_THE_SOURCE
+    }
+
+    @Override
+    public void accept(Simulator simulator) {
+        ReplicationSettings settings = new ReplicationSettings(
+                25,
+                200,
+                600,
+                simulator.oneOf(400, 8_000),
+                simulator.oneOf(800, 20_000),
+                simulator.oneOf(2_000, 50_000));
+        GossipCluster cluster = new GossipCluster(
+                simulator,
+                simulator.oneOf(3, 3, 3, 3, 3, 4, 4, 5, 5, simulator.between(6, 9)),
+                settings,
+                simulator.pick(List.of("lww", "siblings")));
+        Faults faults = new Faults(cluster);
+        int pause = simulator.oneOf(10, 30, 60);
+        while (simulator.now() < FAULTS_MILLIS) {
+            MergeCommand[] commands = Stream.generate(() -> command(simulator))
+                    .limit(simulator.between(1, 3))
+                    .toArray(MergeCommand[]::new);
+            simulator.pick(List.copyOf(cluster.nodes.values())).write(simulator.pick(CONCERNS), commands);
+            if (simulator.chance(pause / 300.0)) {
+                faults.inject();
+            }
+            simulator.runFor(simulator.between(0, pause));
+        }
+        cluster.healAndCheck();
+    }
+
+    private static MergeCommand command(Simulator simulator) {
+        Bytes key = Bytes.utf8("k" + simulator.between(0, 3));
+        Bytes value = Bytes.utf8("v" + simulator.now());
+        return switch (simulator.between(0, 10)) {
+            case 0, 1, 2 -> new MergeCommand.Put(key, value);
+            case 3, 4 -> new MergeCommand.Delete(key);
+            case 5 -> new MergeCommand.Increment(WriteHistory.COUNTER, simulator.between(1, 9));
+            case 6 -> new MergeCommand.UpdateSet(WriteHistory.SET, List.of(key), List.of());
+            case 7 -> new MergeCommand.UpdateSet(WriteHistory.SET, List.of(), List.of(key));
+            case 8 -> new MergeCommand.UpdateMap(WriteHistory.MAP, Map.of(key, value), List.of());
+            case 9 -> new MergeCommand.UpdateMap(WriteHistory.MAP, Map.of(), List.of(key));
+            default -> new MergeCommand.Delete(simulator.pick(List.of(key, WriteHistory.SET, WriteHistory.MAP)));
+        };
+    }
+
+    /** Most faults end by themselves, so that the frontier advances between them. */
+    private static final class Faults {
+        private final GossipCluster cluster;
+        private final Simulator simulator;
+        private final Swarm<Fault> swarm;
+        private boolean removedSinceSafe;
+
+        Faults(GossipCluster cluster) {
+            this.cluster = cluster;
+            this.simulator = cluster.simulator;
+            this.swarm = new Swarm<>(simulator, Fault.class);
+        }
+
+        void inject() {
+            swarm.next().ifPresent(fault -> {
+                GossipNode node = simulator.pick(cluster.members());
+                simulator.trace(() -> "fault " + fault + " at " + node.origin);
+                simulator.after(simulator.between(10, 700), inject(fault, node));
+            });
+        }
+
+        /** Begins a fault, and returns what ends it. */
+        private Runnable inject(Fault fault, GossipNode node) {
+            VirtualNetwork network = cluster.network;
+            switch (fault) {
+                case BAD_LINKS ->
+                    network.set(
+                            new VirtualNetwork.Conditions(simulator.oneOf(2, 10, 40) / 100.0, 0.1, 0.2, 0.03, 8, 300));
+                case ONE_WAY_CUT -> network.cutOneWay(node.host, simulator.pick(cluster.members()).host);
+                case ISOLATE -> network.isolate(node.host);
+                case CRASH -> node.crash();
+                case PAUSE -> node.process.pause();
+                case SLOW -> node.maxLagMillis = 80;
+                case HUNG_DISK -> node.disk.setHung(true);
+                case FULL_DISK -> node.disk.setFull(true);
+                case CLOCK -> node.clockOffsetMillis = simulator.between(-1_500, 1_500);
+                default -> change(fault, node);
+            }
+            return () -> {
+                switch (fault) {
+                    case BAD_LINKS -> network.set(VirtualNetwork.Conditions.reliable(3));
+                    case ONE_WAY_CUT, ISOLATE -> network.mendAll();
+                    case CRASH -> node.start();
+                    case PAUSE -> node.process.resume();
+                    case SLOW -> node.maxLagMillis = 2;
+                    case HUNG_DISK -> node.disk.setHung(false);
+                    case FULL_DISK -> node.disk.setFull(false);
+                    case CLOCK -> node.clockOffsetMillis = 0;
+                    default -> simulator.trace(() -> "changes are not undone");
+                }
+            };
+        }
+
+        private void change(Fault fault, GossipNode node) {
+            boolean safe = isSafe();
+            removedSinceSafe &= !safe;
+            if (fault == Fault.ADD && safe && cluster.members().size() < 9) {
+                cluster.add();
+            } else if (fault == Fault.REMOVE) {
+                remove(node);
+            } else if (fault == Fault.WIPE && safe && remove(node)) {
+                node.crash();
+                cluster.add();
+            } else if (fault == Fault.LOSE_THE_SOURCE
+                    && safe
+                    && cluster.members().size() < 9) {
+                cluster.members().stream()
+                        .filter(other -> other != node)
+                        .forEach(other -> cluster.network.cut(node.host, other.host));
+                node.write(WriteConcern.ONE, command(simulator));
+                GossipNode added = cluster.add();
+                cluster.members().stream()
+                        .filter(other -> other != node)
+                        .forEach(other -> cluster.network.cut(added.host, other.host));
+                simulator.runFor(300);
+                remove(node);
+                cluster.network.mendAll();
+            }
+        }
+
+        /** Removes at most one replica while a snapshot holds writes that some log lacks. The documented limit is one. */
+        private boolean remove(GossipNode node) {
+            if (removedSinceSafe
+                    || cluster.members().stream()
+                                    .filter(other -> other != node && other.hasJoined())
+                                    .count()
+                            < 2) {
+                return false;
+            }
+            removedSinceSafe = true;
+            cluster.remove(node);
+            return true;
+        }
+
+        private boolean isSafe() {
+            List<GossipNode> members = cluster.members();
+            return members.stream()
+                    .allMatch(node -> node.hasJoined()
+                            && members.stream().allMatch(other -> node.onDisk().covers(other.stored.floor())));
+        }
+    }
+}
