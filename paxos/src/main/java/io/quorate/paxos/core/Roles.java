@@ -120,7 +120,9 @@ final class Roles {
         canvass.observe(rejected.promised());
         boolean isOwn = leadership != null && leadership.ballot.equals(rejected.ballot())
                 || candidacy != null && candidacy.ballot.equals(rejected.ballot());
-        if (isOwn && !learner.catchUp.cannotLearnFrom(from)) {
+        // A peer that has deleted its log may keep a promise of the next configuration without the stop sign that leads there.
+        boolean lacksStopSign = acceptor.isAhead(rejected.promised()) && rejected.committed() <= log.committed();
+        if (isOwn && !lacksStopSign && !learner.catchUp.cannotLearnFrom(from)) {
             resign();
             canvass.restart(context.random.nextLong(context.settings.retryMillis()));
         }

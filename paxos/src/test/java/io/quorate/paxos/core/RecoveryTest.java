@@ -202,6 +202,24 @@ class RecoveryTest {
     }
 
     @Test
+    void aVoterThatKeepsOnlyAPromiseOfTheNextConfigurationDoesNotBlockTheOthers() {
+        group.commit("a");
+        Peer observer = group.join(ScriptedGroup.peer(3, Role.OBSERVER)).peer;
+        group.loses = envelope -> first.replica.view().configuration().number() == 2;
+        first.replica.change(group.now, 1, new Change.Put(observer, Optional.empty()), 20 * ScriptedGroup.TIMEOUT);
+        group.run(ScriptedGroup.TIMEOUT);
+        assertThat(first.state.promised().configuration()).isEqualTo(2);
+        assertThat(second.replica.view().configuration().number()).isEqualTo(1);
+
+        deleteAndJoin(first);
+        group.loses = envelope -> false;
+        group.runOut();
+        group.commit("b");
+
+        group.assertRunningNodesHave("a", "b");
+    }
+
+    @Test
     void aWipedDiskIsAnotherPeerAndCompletesNoQuorum() {
         chooseUnannounced("a");
         group.crash(second);
