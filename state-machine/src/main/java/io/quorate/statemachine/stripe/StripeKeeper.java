@@ -182,7 +182,7 @@ public final class StripeKeeper implements AutoCloseable {
     }
 
     private void takeTurns() {
-        kept.keySet().retainAll(shards.get().stream().map(HostedShard::metrics).toList());
+        kept.keySet().retainAll(shards.get().stream().map(HostedShard::metrics).collect(Collectors.toSet()));
         forEachLed((shard, store) -> {
             boolean hasObjects = !shard.objects().equals(Listing.EMPTY);
             if (hasObjects && rebuilds.isDue(shard)) {

@@ -50,6 +50,9 @@ public final class ShardReconciler {
     /** Nodes that did not answer in this pass: each costs its timeout once, not once for every shard. */
     private final Map<String, AdminException> silent = new ConcurrentHashMap<>();
 
+    /** The LSN of the metadata at which a pass last found every shard complete. Reading all records costs too much to repeat it. */
+    private volatile long completeAt = -1;
+
     public ShardReconciler(AdminClient nodes) {
         this.nodes = nodes;
         this.skips = new SkipReconciler(nodes, SKIP_QUESTION, System::nanoTime);
@@ -58,6 +61,10 @@ public final class ShardReconciler {
     /** One pass over all records. */
     public void reconcile(MetadataShard metadata) {
         skips.reconcile(metadata);
+        long lsn = metadata.appliedLsn();
+        if (lsn == completeAt) {
+            return;
+        }
         silent.clear();
         List<Callable<Void>> steps = new ArrayList<>();
         for (ObjectNode document : metadata.list(ShardRecord.PREFIX).values()) {
@@ -71,6 +78,7 @@ public final class ShardReconciler {
         }
         doAll(steps);
         complaints.endPass();
+        completeAt = steps.isEmpty() ? lsn : -1;
     }
 
     private static void doAll(List<Callable<Void>> steps) {

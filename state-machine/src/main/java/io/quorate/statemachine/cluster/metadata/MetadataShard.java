@@ -52,6 +52,11 @@ public final class MetadataShard {
         return shard.status().leads();
     }
 
+    /** Returns how far this replica has applied the metadata's log. It grows with every change. */
+    public long appliedLsn() {
+        return shard.status().applied().value();
+    }
+
     public ClusterId cluster() {
         return shard.descriptor().cluster();
     }
