@@ -82,13 +82,16 @@ final class Faults {
         return log;
     }
 
-    /** Breaks and mends until the time is over. Fails if a node that was killed does not start again. */
+    /**
+     * Breaks and mends until the time is over. A restart under load can take a third of that time, so the run continues for up to as
+     * long again while a kind is missing. Fails if a node that was killed does not start again.
+     */
     void run(Duration time) throws IOException, InterruptedException {
         long end = System.nanoTime() + time.toNanos();
         long late = end - time.toNanos() / 3;
         Deque<Broken> broken = new ArrayDeque<>();
         try {
-            while (System.nanoTime() < end) {
+            while (System.nanoTime() < end + (missing().isPresent() ? time.toNanos() : 0)) {
                 rest(random.nextInt(CALM_MILLIS));
                 int together = random.nextInt(100) < PERCENT_COMBINED ? 2 : 1;
                 for (int i = 0; i < together; i++) {
