@@ -120,7 +120,8 @@ final class Roles {
         canvass.observe(rejected.promised());
         boolean isOwn = leadership != null && leadership.ballot.equals(rejected.ballot())
                 || candidacy != null && candidacy.ballot.equals(rejected.ballot());
-        // A peer that has deleted its log may keep a promise of the next configuration without the stop sign that leads there.
+        // A peer that has deleted its log may keep a promise of the next configuration without the stop sign that leads
+        // there.
         boolean lacksStopSign = acceptor.isAhead(rejected.promised()) && rejected.committed() <= log.committed();
         if (isOwn && !lacksStopSign && !learner.catchUp.cannotLearnFrom(from)) {
             resign();
