@@ -5,6 +5,7 @@ import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.log.Ordering;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -73,7 +74,10 @@ public final class HealthCheck {
         for (HostedShard shard : shards()) {
             String name = shard.descriptor().shard().value();
             try {
-                answers.add(ShardHealth.of(name, shard.status(), LogStatus.MAX_LAG_ENTRIES));
+                answers.add(
+                        shard.ordering() == Ordering.PER_ORIGIN
+                                ? ShardHealth.ofMultiMaster(name, shard.status())
+                                : ShardHealth.of(name, shard.status(), LogStatus.MAX_LAG_ENTRIES));
             } catch (RuntimeException e) {
                 log.warn("[{}/{}] cannot tell its status", node, name, e);
                 unreadable.put(name, "cannot tell its status: " + e.getMessage());

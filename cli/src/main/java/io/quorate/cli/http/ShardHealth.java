@@ -48,6 +48,16 @@ public record ShardHealth(String shard, LogStatus status, boolean healthy, boole
         return new ShardHealth(shard, status, status.health().isEmpty(), ready, problems);
     }
 
+    /** Judges a replica of a gossip shard, which needs no leader and serves however far it is behind. */
+    static ShardHealth ofMultiMaster(String shard, LogStatus status) {
+        List<String> problems = new ArrayList<>();
+        status.health().ifPresent(problems::add);
+        if (status.peers().stream().noneMatch(peer -> peer.id().equals(status.self()))) {
+            problems.add("this node is no member yet");
+        }
+        return new ShardHealth(shard, status, status.health().isEmpty(), problems.isEmpty(), problems);
+    }
+
     /** Consensus entries that are known here to be committed and not applied yet. */
     public static long lag(LogStatus status) {
         return Math.max(0, status.committedIndex() - status.appliedIndex());

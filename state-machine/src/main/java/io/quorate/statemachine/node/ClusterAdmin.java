@@ -409,9 +409,10 @@ public final class ClusterAdmin implements AutoCloseable {
         });
     }
 
-    /** A shard's leader as seen by itself, with its members: the status of the shard on the leader's node. */
+    /** A shard's leader as seen by itself, with its members: the status of the shard on the leader's node.
+     * For a gossip shard, which has no leader, it is the status of any member, and {@code leads} is false. */
     public JsonNode leader(ShardId shard) {
-        return calls.leader(shard, calls.deadline());
+        return calls.leaderOrMaster(shard, calls.deadline());
     }
 
     /**

@@ -60,7 +60,7 @@ final class MemberChanges {
 
     /** The members of a shard, as its leader has them. */
     ShardMembers members(ShardId shard) {
-        return MemberCondition.membersIn(leader(shard));
+        return MemberCondition.membersIn(calls.leaderOrMaster(shard, calls.deadline()));
     }
 
     /** For a caller that states no expectation: its change does not depend on the other members. */
@@ -161,8 +161,13 @@ final class MemberChanges {
     /** The same under a condition; returns the expected members with this change. */
     ShardMembers add(MemberCondition condition, String address, Role role) {
         long deadline = calls.deadline();
-        new EngineChecks(calls).checkKnowsEngines(descriptorOf(leader(condition.shard())), address);
+        ShardDescriptor shard = descriptorOf(calls.leaderOrMaster(condition.shard(), deadline));
+        new EngineChecks(calls).checkKnowsEngines(shard, address);
         Peer peer = introduce(address, deadline).withRole(role);
+        if (shard.consensus().isMultiMaster()) {
+            new RosterChanges(calls, shard, condition, progress).add(peer);
+            return condition.expected().with(peer);
+        }
         admit(condition.shard(), new JoiningPeer(calls, condition, peer.id().node()), peer, address, deadline);
         noteMembers(condition.shard(), calls.deadline());
         return condition.expected().with(peer);
@@ -349,6 +354,11 @@ final class MemberChanges {
                 .on(node)
                 .or(() -> registered(node, deadline))
                 .orElseThrow(() -> new AdminException("UNKNOWN_PEER", "the cluster has no node " + node));
+        ShardDescriptor descriptor = descriptorOf(calls.leaderOrMaster(shard, deadline));
+        if (descriptor.consensus().isMultiMaster()) {
+            new RosterChanges(calls, descriptor, condition, progress).remove(known);
+            return condition.expected().without(node);
+        }
         JsonNode before = calls.eventually(deadline, "removal of " + node, () -> takeOut(condition, known, deadline));
         // also where it is no member (any more): a removal that was broken off before this goes on here
         JsonNode after = noteMembers(shard, deadline);

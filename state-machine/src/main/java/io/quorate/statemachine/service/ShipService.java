@@ -2,6 +2,7 @@ package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
@@ -30,6 +31,11 @@ public final class ShipService implements BindableService {
     /** What becomes of a request; of several calls, one after the other, in their order. Blocks while a preload applies it. */
     public CompletableFuture<ShipAnswer> take(ShipRequest request) {
         Optional<HostedShard> shard = shards.find(request.shard());
+        if (shard.filter(found -> found.ordering() == Ordering.PER_ORIGIN).isPresent()) {
+            return CompletableFuture.completedFuture(ShipAnswer.refused(
+                    RejectReason.INVALID,
+                    "shard " + request.shard() + " is a gossip shard, which cannot be a standby"));
+        }
         return shard.isPresent()
                 ? shard.get().shipping().follow(request, TIMEOUT)
                 : CompletableFuture.completedFuture(preloads.apply(request)

@@ -3,7 +3,6 @@ package io.quorate.wal.engine;
 import io.quorate.topology.Peer;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.WriteConcern;
 import java.io.IOException;
 import java.time.Duration;
@@ -61,8 +60,8 @@ public interface MultiMasterGroup {
     /**
      * Completes when this replica has applied all that the query's session token covers.
      *
-     * @return fails with {@link io.quorate.wal.log.ReadUnavailableException} after the timeout
-     * @throws IllegalArgumentException if the query is malformed
+     * @return fails with {@link io.quorate.wal.log.ReadUnavailableException} after the timeout, and with {@link
+     *     IllegalArgumentException} if the query is malformed
      */
     CompletableFuture<Void> awaitSession(Bytes query, Duration timeout);
 
@@ -75,8 +74,19 @@ public interface MultiMasterGroup {
     /** Writes a checkpoint, then deletes the part of the logs that it covers and that all replicas have. */
     void checkpoint() throws IOException;
 
-    /** Any replica can change the members. There is no leadership to transfer. */
-    Membership membership();
+    /**
+     * Takes a roster unless a newer one is known, and passes it on to the other replicas.
+     *
+     * @return completes when it is on disk; fails with {@link io.quorate.wal.log.MembershipException} of fate {@code MEMBERS_CHANGED} if
+     *     the roster has added this peer again, so that this replica must be deleted first
+     */
+    CompletableFuture<Void> configure(ReplicaRoster roster);
+
+    /** Refuses writes for a while before a removal, and completes when another replica has all that this one has. */
+    CompletableFuture<Void> handOver(Duration timeout);
+
+    /** Returns true if no write waits for its outcome. */
+    boolean isIdle();
 
     /** Returns the engine's own metrics by name, such as {@code gossip.log.bytes}. */
     Map<String, LongSupplier> gauges();

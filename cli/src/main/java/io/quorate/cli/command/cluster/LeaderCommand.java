@@ -2,10 +2,13 @@ package io.quorate.cli.command.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.topology.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +43,10 @@ public final class LeaderCommand extends CommandGroup {
         @Override
         public void run() {
             JsonNode leader = cluster().admin(output()::progress, admin -> admin.leader(shard()));
+            if (ClusterCalls.isMultiMaster(leader)) {
+                throw new CommandFailure(
+                        ExitCode.REFUSED, AdminProtocol.needsLeader(shard()).getMessage());
+            }
             output().print(
                             leader,
                             leader.path("self").asText() + " at "

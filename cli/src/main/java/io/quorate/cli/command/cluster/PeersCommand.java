@@ -67,8 +67,8 @@ public final class PeersCommand extends CommandGroup {
             });
             StringBuilder text = new StringBuilder();
             for (JsonNode peer : leader.path("peers")) {
-                boolean leads =
-                        peer.path("id").asText().equals(leader.path("self").asText());
+                boolean leads = leader.path("leads").asBoolean()
+                        && peer.path("id").asText().equals(leader.path("self").asText());
                 text.append(String.format(
                         "%-36s %-22s %s%s%n",
                         peer.path("id").asText(),

@@ -8,6 +8,7 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -98,7 +99,7 @@ public final class ShardsCommand extends CommandGroup {
             Map<String, JsonNode> versions = new HashMap<>();
             for (JsonNode node : admin.status()) {
                 for (JsonNode replica : node.path("shards")) {
-                    if (replica.path("leads").asBoolean()) {
+                    if (ClusterCalls.knowsMembers(replica)) {
                         versions.put(replica.path("shard").asText(), replica.path("versions"));
                     }
                 }

@@ -6,6 +6,7 @@ import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.command.support.ShardCondition;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterLook;
 import io.quorate.topology.ShardId;
@@ -132,7 +133,8 @@ public final class StatusCommand implements Callable<Integer> {
         for (JsonNode peer : shard.path("peers")) {
             if (peer.path("id").asText().equals(shard.path("self").asText())) {
                 String role = peer.path("role").asText();
-                return role.equals("VOTER") ? "follower" : role.toLowerCase(Locale.ROOT);
+                String voter = ClusterCalls.isMultiMaster(shard) ? "replica" : "follower";
+                return role.equals("VOTER") ? voter : role.toLowerCase(Locale.ROOT);
             }
         }
         return "joining";

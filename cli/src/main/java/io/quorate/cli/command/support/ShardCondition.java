@@ -3,6 +3,7 @@ package io.quorate.cli.command.support;
 import static io.quorate.wal.log.LogStatus.MAX_LAG_ENTRIES;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.shard.health.TransferBackoff;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +27,7 @@ public record ShardCondition(
     public static final String NO_MAJORITY = "fewer voters than a majority are well";
     public static final String ILL_LEADER = "a leader with a problem";
 
+    public static final String NO_REPLICA = "no replica that is well";
     private static final String UNLED = "no leader is known";
     public static final Set<String> VOTING = Set.of("VOTER", "WITNESS");
 
@@ -47,7 +49,8 @@ public record ShardCondition(
     public static ShardCondition of(String shard, List<JsonNode> replicas, JsonNode listed, Set<String> answering) {
         Map<String, JsonNode> byPeer = new HashMap<>();
         replicas.forEach(replica -> byPeer.put(replica.path("self").asText(), replica));
-        boolean led = replicas.stream().anyMatch(ShardCondition::leads);
+        boolean multiMaster = replicas.stream().anyMatch(ClusterCalls::isMultiMaster);
+        boolean led = multiMaster || replicas.stream().anyMatch(ShardCondition::leads);
         boolean leaderIsWell = false;
         boolean allWell = true;
         int voters = 0;
@@ -74,6 +77,10 @@ public record ShardCondition(
             leaderIsWell |= works && replica.filter(ShardCondition::leads).isPresent();
             allWell &= problem.isEmpty() && behind.isEmpty();
         }
+        if (multiMaster) {
+            Optional<String> stopped = able > 0 ? Optional.empty() : Optional.of(NO_REPLICA);
+            return new ShardCondition(shard, stopped, able > 0 && allWell, able == 1, problems);
+        }
         int majority = voters / 2 + 1;
         Optional<String> stoppedBy = Optional.empty();
         if (!led) {
@@ -96,7 +103,9 @@ public record ShardCondition(
 
     private static Optional<String> problem(JsonNode replica) {
         return Optional.ofNullable(replica.path("problem").textValue())
-                .or(() -> replica.path("leader").isTextual() ? Optional.empty() : Optional.of(UNLED));
+                .or(() -> replica.path("leader").isTextual() || ClusterCalls.isMultiMaster(replica)
+                        ? Optional.empty()
+                        : Optional.of(UNLED));
     }
 
     /** How far a replica is behind what has been committed, if that is more than a node may be and count as ready. */

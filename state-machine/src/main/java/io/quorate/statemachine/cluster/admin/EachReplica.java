@@ -16,7 +16,7 @@ public record EachReplica(ClusterCalls calls, ShardId shard, Duration patience) 
     /** Answers by node; {@code {error}} for one that fails. */
     public Map<String, JsonNode> ask(String operation, Predicate<Role> asked) {
         Map<String, JsonNode> answers = new TreeMap<>();
-        for (Peer peer : ClusterCalls.members(calls.leader(shard, calls.deadline()))) {
+        for (Peer peer : ClusterCalls.members(calls.leaderOrMaster(shard, calls.deadline()))) {
             if (asked.test(peer.role())) {
                 answers.put(peer.id().node().value(), ask(operation, peer));
             }

@@ -68,6 +68,10 @@ public final class EntrySkipping {
      */
     public JsonNode skip(
             ShardId shard, Lsn lsn, Set<NodeId> givenUp, BiConsumer<ShardId, NodeId> removal, long deadline) {
+        JsonNode known = calls.eventually(deadline, "shard " + shard, () -> calls.descriptor(shard));
+        if (DescriptorJson.readConsensus(known).isMultiMaster()) {
+            throw AdminProtocol.needsLeader(shard);
+        }
         ObjectNode arguments = ClusterCalls.none().put("shard", shard.value()).put("lsn", lsn.value());
         JsonNode look = calls.onLeader(MetadataShard.ID, "skips.look", arguments, deadline);
         if (!look.path("underWay").asBoolean()) {

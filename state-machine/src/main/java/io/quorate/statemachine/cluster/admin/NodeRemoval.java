@@ -88,7 +88,8 @@ public final class NodeRemoval {
         for (JsonNode record : calls.onLeader(MetadataShard.ID, "shards.list", ClusterCalls.none(), deadline)
                 .path("shards")) {
             ShardRecord shard = ShardRecord.read((ObjectNode) record);
-            if (shard.state() == ShardRecord.State.ACTIVE) {
+            if (shard.state() == ShardRecord.State.ACTIVE
+                    && !shard.descriptor().consensus().isMultiMaster()) {
                 ObjectNode arguments = ClusterCalls.none()
                         .put("shard", shard.descriptor().shard().value())
                         .put("group", shard.descriptor().groupId().toString())
@@ -112,8 +113,7 @@ public final class NodeRemoval {
     private static JsonNode leader(Collection<JsonNode> statuses, String shard) {
         for (JsonNode status : statuses) {
             for (JsonNode replica : status.path("shards")) {
-                if (replica.path("shard").asText().equals(shard)
-                        && replica.path("leads").asBoolean()) {
+                if (replica.path("shard").asText().equals(shard) && ClusterCalls.knowsMembers(replica)) {
                     return replica;
                 }
             }

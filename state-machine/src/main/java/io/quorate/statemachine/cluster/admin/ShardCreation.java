@@ -8,8 +8,10 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionSupport;
@@ -46,12 +48,29 @@ public final class ShardCreation {
         boolean exists = created.path("state").asText().equals(ShardRecord.State.ACTIVE.name());
         progress.accept("shard " + shard + (exists ? " exists already" : " is being created"));
         ShardDescriptor founded = DescriptorJson.readDescriptor(created.path("descriptor"));
+        if (founded.consensus().isMultiMaster()) {
+            awaitReplicas(founded, exists, deadline);
+            return created;
+        }
         JsonNode leader = calls.eventually(deadline, "leader of shard " + shard, () -> calls.findLeader(founded));
         boolean unused = leader.path("appliedLsn").asLong() == 0;
         if (!standby && (!exists || unused)) { // what serves already is raised by who says so: there is no way back
             beginAtNewestVersion(shard);
         }
         return created;
+    }
+
+    /** A shard without a leader serves as soon as one replica does. All members of a new one have just answered, so it waits for all. */
+    private void awaitReplicas(ShardDescriptor shard, boolean exists, long deadline) {
+        calls.leaderOrMaster(shard.shard(), deadline);
+        for (Peer peer : exists ? List.<Peer>of() : shard.peers()) {
+            calls.eventually(
+                    deadline, "shard " + shard.shard() + " on " + peer.id().node(), () -> calls.statusOf(
+                                    shard.shard(), peer.address())
+                            .filter(ClusterCalls::knowsMembers)
+                            .orElseThrow(() -> new AdminException(
+                                    "BEHIND", "node " + peer.id().node() + " has not opened shard " + shard.shard())));
+        }
     }
 
     /** Writes the shard's record and returns it. With another engine than Raft, all members must have accepted the shard first. */

@@ -224,7 +224,9 @@ public final class ShardReconciler {
                 call(peer.address(), "shard.close", DescriptorJson.write(record.descriptor()));
             } else {
                 // once a majority has founded it, its members may be others by now: who comes late joins
-                boolean found = record.state() == ShardRecord.State.CREATING;
+                // A late founder of a gossip shard learns of newer members from the other replicas.
+                boolean found = record.state() == ShardRecord.State.CREATING
+                        || record.descriptor().consensus().isMultiMaster();
                 ObjectNode arguments = DescriptorJson.opening(record.descriptor(), found)
                         .put("peer", peer.id().toString());
                 record.firstState().ifPresent(state -> arguments.put(ShardRecord.FIRST_STATE, state));

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.cluster.rpc;
 
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
 import java.time.Duration;
 import java.util.Set;
 
@@ -40,6 +42,25 @@ public final class AdminProtocol {
 
     /** The operation that asks a node whether it has the engine of a descriptor, and whether that engine accepts the descriptor. */
     public static final String ENGINE_CHECK = "engine.check";
+
+    /** The operation by which the metadata shard's leader changes the replicas of a gossip shard. */
+    public static final String ROSTER_CHANGE = "roster.change";
+
+    /** The operation that tells a replica of a gossip shard of such a change. */
+    public static final String ROSTER_PUT = "roster.put";
+
+    /** The operation by which a replica of a gossip shard passes its writes on before it is removed. */
+    public static final String HAND_OVER = "roster.handOver";
+
+    /** Returns the refusal of whatever needs a leader or a total order. */
+    public static AdminException needsLeader(ShardId shard) {
+        return new AdminException(
+                "REFUSED",
+                "shard " + shard + " is a gossip shard: it has no leader and no total order, so it has no leadership"
+                        + " transfer, slots, standbys, archives, snapshots, splits, striped objects, skips, upgrades or"
+                        + " reads by LSN. Add a replica for another copy, export it for a backup, or use a Raft or Paxos"
+                        + " shard");
+    }
 
     private AdminProtocol() {}
 }

@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -222,7 +223,7 @@ public final class ClusterCalls implements AutoCloseable {
 
     private static BiFunction<String, JsonNode, Optional<JsonNode>> leaderOf(ShardId shard) {
         return (address, status) -> replica(status, shard)
-                .filter(replica -> replica.path("leads").asBoolean())
+                .filter(ClusterCalls::knowsMembers)
                 .map(replica -> replica.<ObjectNode>deepCopy().put("address", address));
     }
 
@@ -234,6 +235,33 @@ public final class ClusterCalls implements AutoCloseable {
      *     parts of none, {@code NO_LEADER} or {@code UNREACHABLE} if it cannot be found now
      */
     public JsonNode findLeader(ShardId shard, Collection<String> more) {
+        JsonNode found = findLeaderOrMaster(shard, more);
+        if (isMultiMaster(found)) {
+            throw AdminProtocol.needsLeader(shard);
+        }
+        return found;
+    }
+
+    /** Returns true for the status of a replica of a gossip shard. */
+    public static boolean isMultiMaster(JsonNode replica) {
+        return replica.path("consensus").asText().equals(Consensus.GOSSIP.engine());
+    }
+
+    /** Returns true for the status of a replica that can say who the members are: a leader, or any member of a gossip shard. */
+    public static boolean knowsMembers(JsonNode replica) {
+        return replica.path("leads").asBoolean()
+                || isMultiMaster(replica)
+                        && replica.path("peers")
+                                .findValuesAsText("id")
+                                .contains(replica.path("self").asText());
+    }
+
+    /** As {@link #leader}, but any member of a gossip shard will do. */
+    public JsonNode leaderOrMaster(ShardId shard, long deadline) {
+        return eventually(deadline, "leader of shard " + shard, () -> findLeaderOrMaster(shard, List.of()));
+    }
+
+    private JsonNode findLeaderOrMaster(ShardId shard, Collection<String> more) {
         NodeWalk walk = walk(shard);
         List<String> starts = starts();
         starts.addAll(more);

@@ -8,11 +8,13 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.controller.ClusterOperations;
 import io.quorate.statemachine.cluster.controller.NodeRegistry;
+import io.quorate.statemachine.cluster.controller.RosterOperations;
 import io.quorate.statemachine.cluster.controller.RouteOperations;
 import io.quorate.statemachine.cluster.controller.SkipOperations;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.RosterJson;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.AdminBinding;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
@@ -26,6 +28,7 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateStoreException;
@@ -35,10 +38,12 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.MembershipException;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
@@ -144,6 +149,14 @@ public final class NodeOperations implements AdminHandler {
         changes.put("peer.put", this::putPeer);
         changes.put("peer.remove", this::removePeer);
         changes.put("leader.transfer", this::transfer);
+        changes.put(
+                AdminProtocol.ROSTER_CHANGE,
+                arguments -> RosterOperations.change(new MetadataShard(metadata()), arguments));
+        changes.put(
+                AdminProtocol.ROSTER_PUT,
+                arguments -> onGroup(arguments, group -> group.configure(RosterJson.read(arguments.path("roster")))));
+        changes.put(
+                AdminProtocol.HAND_OVER, arguments -> onGroup(arguments, group -> group.handOver(timeout(arguments))));
         changes.put("checkpoint", this::checkpoint);
     }
 
@@ -276,7 +289,27 @@ public final class NodeOperations implements AdminHandler {
         return new SkipOperations(new MetadataShard(metadata()));
     }
 
+    private JsonNode onGroup(JsonNode arguments, Function<MultiMasterGroup, CompletableFuture<Void>> change) {
+        checkMeant(arguments);
+        if (replica(arguments) instanceof MultiMasterReplica replica
+                && replica.descriptor().generation().value()
+                        == arguments.path("generation").asLong()) {
+            await("change of replicas", change.apply(replica.group()));
+            return DescriptorJson.object();
+        }
+        throw new AdminException("UNKNOWN_SHARD", "this node has another shard of that name");
+    }
+
+    /** Returns a replica for an operation that needs a total order. */
     private HostedShard shard(JsonNode arguments) {
+        HostedShard shard = replica(arguments);
+        if (shard.ordering() == Ordering.PER_ORIGIN) {
+            throw AdminProtocol.needsLeader(shard.descriptor().shard());
+        }
+        return shard;
+    }
+
+    private HostedShard replica(JsonNode arguments) {
         ShardId shard = DescriptorJson.parse(() -> new ShardId(DescriptorJson.text(arguments, "shard")));
         return shards().find(shard)
                 .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' on this node"));
@@ -300,7 +333,10 @@ public final class NodeOperations implements AdminHandler {
                         .tiering()
                         .ifPresent(policy -> replica.put(
                                 "stripes", policy.form().redundancy().toString()));
-                answer.withArray("/shards").add(replica.setAll(StandbyOperations.write(shard)));
+                if (shard.ordering() == Ordering.TOTAL) {
+                    replica.setAll(StandbyOperations.write(shard));
+                }
+                answer.withArray("/shards").add(replica);
             }
             descriptor.peers().forEach(peer -> others.add(peer.address()));
         }
@@ -311,7 +347,7 @@ public final class NodeOperations implements AdminHandler {
     }
 
     private JsonNode digest(JsonNode arguments) {
-        StateDigest digest = await("digest", shard(arguments).digest());
+        StateDigest digest = await("digest", replica(arguments).digest());
         return DescriptorJson.object()
                 .put("lsn", digest.position().lsn().value())
                 .put("index", digest.position().index())
@@ -325,8 +361,8 @@ public final class NodeOperations implements AdminHandler {
                 () -> Bytes.wrap(Base64.getDecoder().decode(DescriptorJson.text(arguments, "query"))));
         Lsn atLeast =
                 DescriptorJson.parse(() -> new Lsn(arguments.path("atLeastLsn").asLong()));
-        QueryResult result =
-                await("query", shard(arguments).query(query, new ReadConsistency.Session(atLeast), timeout(arguments)));
+        QueryResult result = await(
+                "query", replica(arguments).query(query, new ReadConsistency.Session(atLeast), timeout(arguments)));
         return DescriptorJson.object()
                 .put("lsn", result.applied().value())
                 .put("answer", Base64.getEncoder().encodeToString(result.value().toArray()));
@@ -461,7 +497,7 @@ public final class NodeOperations implements AdminHandler {
         return DescriptorJson.object()
                 .put(
                         "lsn",
-                        await("checkpoint", shard(arguments).checkpoint(timeout(arguments)))
+                        await("checkpoint", replica(arguments).checkpoint(timeout(arguments)))
                                 .value());
     }
 

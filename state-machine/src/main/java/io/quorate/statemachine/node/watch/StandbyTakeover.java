@@ -8,6 +8,7 @@ import io.quorate.statemachine.node.ops.VersionOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import java.time.Duration;
 import java.util.Collection;
@@ -66,6 +67,9 @@ public final class StandbyTakeover implements AutoCloseable {
     private void look(Collection<HostedShard> shards) {
         beginLook();
         for (HostedShard shard : shards) {
+            if (shard.ordering() == Ordering.PER_ORIGIN) {
+                continue;
+            }
             Optional<Duration> silence = shard.shipping().silence();
             if (isDue(shard.shipping().standing(), silence)
                     && tried.add(shard.descriptor().groupId())) {

@@ -125,7 +125,7 @@ public final class CheckpointStorage {
     }
 
     /** Where a checkpoint at a position not known yet is made first; what an earlier crash left there is removed. */
-    Path prepareStaging() {
+    public Path prepareStaging() {
         try {
             Files.createDirectories(directory);
             Path staging = directory.resolve("staging");
@@ -140,7 +140,7 @@ public final class CheckpointStorage {
      * Gives a durable staged checkpoint its name, durably. Ratis sees it from the next {@link #reload} on, which is when it asks how far
      * its log may go: it purges nothing for a snapshot that it knew before it was asked to take one.
      */
-    void publish(Path staging, Position position) throws IOException {
+    public void publish(Path staging, Position position) throws IOException {
         Path target = directory.resolve(nameOf(position.term(), position.index()));
         if (Files.exists(target)) {
             DurableFiles.deleteTree(staging);
@@ -151,7 +151,7 @@ public final class CheckpointStorage {
     }
 
     /** Moves a received checkpoint, whose files are durable, in among the others. */
-    void adopt(StateCheckpoint received) throws IOException {
+    public void adopt(StateCheckpoint received) throws IOException {
         DurableFiles.createDirectories(directory);
         DurableFiles.move(received.directory(), placeOf(received));
         reload();

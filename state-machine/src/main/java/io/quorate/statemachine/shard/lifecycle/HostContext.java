@@ -12,7 +12,9 @@ import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.Lsn;
 import java.nio.file.Path;
@@ -71,6 +73,11 @@ public final class HostContext implements EngineContext {
             driver.state().checkpoints().locate(host.directory().checkpoints(shard.groupId()));
             return group;
         });
+    }
+
+    @Override
+    public ReplicaStore attachMultiMaster(ShardDescriptor shard, MultiMasterGroup group) {
+        return host.serveMultiMaster(shard, group);
     }
 
     /** Creates a replica around a group that needs the replica's state, and returns that group. */

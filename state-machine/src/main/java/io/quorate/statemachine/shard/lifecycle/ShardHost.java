@@ -5,10 +5,14 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.health.HaltedEntry;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.transport.EngineTransport;
 import io.quorate.topology.Generation;
@@ -16,7 +20,9 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -99,7 +105,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 lives::watchProgress,
                 WATCH_SECONDS,
                 TimeUnit.SECONDS);
-        log.info("[{}] serves {} shards at {}", settings.self(), lives.all().size(), settings.address());
+        log.info("[{}] serves {} shards at {}", settings.self(), all().size(), settings.address());
     }
 
     private void checkNotRefused() throws IOException {
@@ -107,7 +113,28 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     }
 
     private ShardLives.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
-        NodeContext node = new NodeContext(
+        UUID id = file.descriptor().groupId();
+        return new ReplicaAssembly(settings, directory, nodeContext())
+                .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
+    }
+
+    /** Serves a replica of a shard without a leader, and returns its store. */
+    ReplicaStore serveMultiMaster(ShardDescriptor shard, MultiMasterGroup group) {
+        UUID id = shard.groupId();
+        CheckpointedStore store = new CheckpointedStore(
+                settings.stores(),
+                directory.live(id),
+                directory.checkpoints(id),
+                disk,
+                new ReplicaHealth(shard.consensus()));
+        CheckpointSchedule schedule =
+                new CheckpointSchedule(settings.checkpointInterval(), settings.checkpointBytes(), System.nanoTime());
+        lives.attach(new MultiMasterReplica(shard, group, store, nodeContext(), schedule));
+        return store;
+    }
+
+    private NodeContext nodeContext() {
+        return new NodeContext(
                 settings.self(),
                 peers,
                 executors,
@@ -116,9 +143,6 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 settings.wallClock(),
                 settings.limits(),
                 lives::wantReopened);
-        UUID id = file.descriptor().groupId();
-        return new ReplicaAssembly(settings, directory, node)
-                .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
     }
 
     /** Returns the names of this node's engines. */
@@ -220,7 +244,15 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 lives.wantReopened(hosted.shard().descriptor().groupId());
             }
             if (hosted.checkpoints().isDue(hosted.shard().bytesSinceCheckpoint(), now)) {
-                checkpoint(hosted);
+                checkpoint(hosted.shard(), hosted.checkpoints());
+            }
+        }
+        for (MultiMasterReplica replica : lives.multiMaster()) {
+            if (replica.health().ranOutOfSpace()) {
+                lives.wantReopened(replica.descriptor().groupId());
+            }
+            if (replica.tick(now)) {
+                checkpoint(replica, replica.schedule());
             }
         }
         if (disk.hasRoom(REOPEN_BYTES) && !alone.isRefused() && lives.beginsReopening(now)) {
@@ -228,13 +260,13 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         }
     }
 
-    private void checkpoint(ShardLives.Served hosted) {
-        hosted.shard().checkpoint(ShardCheckpoints.PATIENCE).whenComplete((lsn, failure) -> {
+    private void checkpoint(HostedShard replica, CheckpointSchedule schedule) {
+        replica.checkpoint(ShardCheckpoints.PATIENCE).whenComplete((lsn, failure) -> {
             if (failure != null) {
-                ShardId shard = hosted.shard().descriptor().shard();
+                ShardId shard = replica.descriptor().shard();
                 log.warn("[{}/{}] checkpoint failed; tried again later", settings.self(), shard, failure);
             }
-            hosted.checkpoints().finished(failure == null);
+            schedule.finished(failure == null);
         });
     }
 
@@ -257,7 +289,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     @Override
     public Collection<HostedShard> all() {
-        return lives.all().stream().map(hosted -> (HostedShard) hosted.shard()).toList();
+        return lives.replicas();
     }
 
     HostSettings settings() {
@@ -293,7 +325,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     @Override
     public void close() throws IOException {
         stopping = true;
-        lives.all().forEach(hosted -> hosted.shard().close());
+        lives.replicas().forEach(HostedShard::close);
         ClosingGroups.awaitAnswers(
                 lives.all().stream().map(ShardLives.Served::shard).toList());
         try {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.EntryMarks;
 import io.quorate.statemachine.shard.apply.EntrySkips;
@@ -7,6 +8,7 @@ import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.apply.SkipRefusedException;
 import io.quorate.statemachine.shard.health.HaltedEntry;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -17,6 +19,7 @@ import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +51,9 @@ final class ShardLives {
     private final BiFunction<ShardFile, Function<ReplicaDriver, ConsensusGroup>, Served> makes;
     /** By group: made when its engine attaches it. */
     private final Map<UUID, Served> served = new ConcurrentHashMap<>();
+
+    /** The same for shards without a leader. */
+    private final Map<UUID, MultiMasterReplica> multiMaster = new ConcurrentHashMap<>();
 
     private final Map<UUID, ShardFile> files = new ConcurrentHashMap<>();
     private final Reopening reopening = new Reopening();
@@ -104,6 +110,34 @@ final class ShardLives {
         return fresh.driver();
     }
 
+    /** An engine opens the replica of a shard without a leader. */
+    void attach(MultiMasterReplica replica) {
+        multiMaster.put(replica.descriptor().groupId(), replica);
+    }
+
+    Collection<MultiMasterReplica> multiMaster() {
+        return multiMaster.values();
+    }
+
+    /** Returns the replicas of all kinds. */
+    List<HostedShard> replicas() {
+        List<HostedShard> all = new ArrayList<>(multiMaster.values());
+        served.values().forEach(hosted -> all.add(hosted.shard()));
+        return all;
+    }
+
+    private boolean isServed(UUID group) {
+        return served.containsKey(group) || multiMaster.containsKey(group);
+    }
+
+    private void closeMultiMaster(UUID group) throws IOException {
+        MultiMasterReplica replica = multiMaster.get(group);
+        if (replica != null) {
+            replica.close();
+            engine(replica.descriptor()).close(group);
+        }
+    }
+
     /** Returns the engine that replicates a shard. */
     ConsensusEngine engine(ShardDescriptor shard) throws IOException {
         return groups.engines().of(shard);
@@ -153,7 +187,7 @@ final class ShardLives {
             if (!engine.holds(shard.groupId())) {
                 continue; // CREATING: its creator asks again
             }
-            if (!served.containsKey(shard.groupId())) {
+            if (!isServed(shard.groupId())) {
                 addGroup(file);
             } else if (file.founds() && engine instanceof PortEngine port && port.isUnconfigured(shard.groupId())) {
                 // crashed before its first configuration entry: Ratis forgot the members, the vote is kept
@@ -180,6 +214,7 @@ final class ShardLives {
             if (before != null) {
                 close(group, before);
             }
+            closeMultiMaster(group);
             directory.checkHeld(file, engine(file.descriptor()));
             addGroup(file);
         } catch (IOException | RuntimeException e) {
@@ -321,7 +356,7 @@ final class ShardLives {
             OfferedShards.checkSameKind(config, known.descriptor(), descriptor);
         }
         if (known != null && known.state() == ShardFile.State.OPEN) {
-            if (!served.containsKey(descriptor.groupId())) {
+            if (!isServed(descriptor.groupId())) {
                 reopen(known); // its removal broke off before anything was deleted
             }
             return;
@@ -342,7 +377,7 @@ final class ShardLives {
         ShardFile file = new ShardFile(descriptor, ShardFile.State.CREATING, resumed ? known.founds() : founds, memory);
         UUID group = descriptor.groupId();
         note(file);
-        if (!served.containsKey(group)) {
+        if (!isServed(group)) {
             if (!(engine(descriptor) instanceof PortEngine)) {
                 directory.firstState(group).moveCheckpointTo(directory.checkpoints(group));
             }
@@ -382,9 +417,11 @@ final class ShardLives {
     private void addGroup(ShardFile file) throws IOException {
         UUID group = file.descriptor().groupId();
         Served before = served.get(group);
+        MultiMasterReplica earlier = multiMaster.get(group);
         try {
             groups.open(file);
         } catch (IOException | RuntimeException e) {
+            multiMaster.compute(group, (key, made) -> earlier);
             Served unopened = served.get(group);
             served.compute(group, (key, made) -> before);
             if (unopened != null && unopened != before) {
@@ -427,6 +464,8 @@ final class ShardLives {
             close(group, hosted);
             served.remove(group);
         }
+        closeMultiMaster(group);
+        multiMaster.remove(group);
         ConsensusEngine engine = engine(file.descriptor());
         ShardFile removing = file;
         if (file.state() != ShardFile.State.REMOVING) {

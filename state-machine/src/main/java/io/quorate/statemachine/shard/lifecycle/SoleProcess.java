@@ -75,6 +75,7 @@ final class SoleProcess {
                     .orElse(List.of());
             members.addAll(configured.isEmpty() ? descriptor.peers() : configured);
         }
+        lives.multiMaster().forEach(replica -> members.addAll(replica.status().peers()));
         return members;
     }
 
@@ -100,8 +101,9 @@ final class SoleProcess {
         log.error("[{}] {}", config.self(), why);
         Collection<ShardLives.Served> all = lives.all();
         all.forEach(hosted -> hosted.shard().refuse(why));
-        ClosingGroups.begin(all.stream()
-                .map(hosted -> (Runnable) () -> close(hosted.shard().descriptor()))
+        lives.multiMaster().forEach(replica -> replica.health().refuse(why));
+        ClosingGroups.begin(lives.replicas().stream()
+                .map(replica -> (Runnable) () -> close(replica.descriptor()))
                 .toList());
     }
 

@@ -25,7 +25,7 @@ import java.util.function.Function;
  * <p>Bounded by the admission of whoever asks: a node's clients have their stream's credit and the node's bytes in work, which a
  * query holds until it is answered. It is answered by its deadline, unless it is being run by then. Thread-safe, without locks.
  */
-final class QueryRunner {
+public final class QueryRunner {
     /** Queries that a runner answers before other shards have their turn on its thread. */
     private static final int TURN = 256;
 
@@ -62,7 +62,7 @@ final class QueryRunner {
     private volatile boolean closed;
 
     /** @param parallelism runners at once, at most; one slow query holds up all others where it is less than 2 */
-    QueryRunner(ShardId shard, Function<Bytes, QueryResult> application, Executor executor, int parallelism) {
+    public QueryRunner(ShardId shard, Function<Bytes, QueryResult> application, Executor executor, int parallelism) {
         this.shard = shard;
         this.application = application;
         this.executor = executor;
@@ -75,7 +75,7 @@ final class QueryRunner {
      * @param deadlineNanos by {@link System#nanoTime}
      * @param answer fails with what the application throws, or with {@link ReadUnavailableException}
      */
-    void ask(Bytes query, long deadlineNanos, CompletableFuture<QueryResult> answer) {
+    public void ask(Bytes query, long deadlineNanos, CompletableFuture<QueryResult> answer) {
         queue.add(new Waiting(query, deadlineNanos, answer));
         if (closed) {
             refuseAll();
@@ -160,7 +160,7 @@ final class QueryRunner {
     }
 
     /** Called every few milliseconds: answers what is past its deadline, and helps where queries are slow. */
-    void expire(long nowNanos) {
+    public void expire(long nowNanos) {
         give();
         if (queue.isEmpty()) {
             return;
@@ -191,7 +191,7 @@ final class QueryRunner {
     }
 
     /** Refuses all that waits and all that comes, and interrupts what is being run: the replica waits for that, though not for ever. */
-    void close() {
+    public void close() {
         closed = true;
         refuseAll();
         give(); // no tick comes after this

@@ -1,0 +1,37 @@
+package io.quorate.statemachine.cluster.metadata;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ReplicaRoster;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The JSON form of a gossip shard's replicas: {@code {version, peers: [{id, address, role, joined}]}}. */
+public final class RosterJson {
+    private RosterJson() {}
+
+    /** Returns the key of a shard's roster in the metadata. It is absent until the first change. */
+    public static String key(ShardDescriptor shard) {
+        return "roster/" + shard.groupId();
+    }
+
+    public static ObjectNode write(ReplicaRoster roster) {
+        ObjectNode node = DescriptorJson.object().put("version", roster.version());
+        for (Peer peer : roster.peers()) {
+            node.withArray("/peers")
+                    .add(DescriptorJson.write(peer)
+                            .put("joined", roster.joined().get(peer)));
+        }
+        return node;
+    }
+
+    public static ReplicaRoster read(JsonNode node) {
+        Map<Peer, Long> joined = new HashMap<>();
+        node.path("peers")
+                .forEach(peer -> joined.put(
+                        DescriptorJson.readPeer(peer), peer.path("joined").asLong()));
+        return new ReplicaRoster(node.path("version").asLong(), joined);
+    }
+}

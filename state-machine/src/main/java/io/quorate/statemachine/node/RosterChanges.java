@@ -1,0 +1,167 @@
+package io.quorate.statemachine.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.admin.EngineChecks;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.RosterJson;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.Attempts;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ReplicaRoster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Adds and removes the replicas of a gossip shard. The metadata shard decides each change, and the replicas that can be reached pass it
+ * on to the others. Each call may be repeated after any failure. Blocking.
+ */
+final class RosterChanges {
+    private static final Duration STEP = ClusterCalls.STEP;
+
+    private final ClusterCalls calls;
+    private final ShardDescriptor shard;
+    private final MemberCondition condition;
+    private final Consumer<String> progress;
+
+    RosterChanges(ClusterCalls calls, ShardDescriptor shard, MemberCondition condition, Consumer<String> progress) {
+        this.calls = calls;
+        this.shard = shard;
+        this.condition = condition;
+        this.progress = progress;
+    }
+
+    private ObjectNode arguments() {
+        return ClusterCalls.none()
+                .put("shard", shard.shard().value())
+                .put("generation", condition.expected().generation().value());
+    }
+
+    private ReplicaRoster decide(ObjectNode change) {
+        if (condition.scope() != MemberCondition.Scope.GENERATION) {
+            MemberCondition.write(change, condition.expected());
+        }
+        return RosterJson.read(calls.onLeader(MetadataShard.ID, AdminProtocol.ROSTER_CHANGE, change, calls.deadline()));
+    }
+
+    private JsonNode configure(Peer peer, ReplicaRoster roster) {
+        ObjectNode arguments = arguments().put("peer", peer.id().toString());
+        arguments.set("roster", RosterJson.write(roster));
+        return calls.call(peer.address(), AdminProtocol.ROSTER_PUT, arguments, STEP);
+    }
+
+    /** Tells all that answer, and waits until at least one has the roster on its disk. */
+    private void announce(ReplicaRoster roster, List<Peer> replicas) {
+        calls.eventually(calls.deadline(), "the replicas of shard " + shard.shard(), () -> {
+            List<String> failures = new ArrayList<>();
+            for (Peer peer : replicas) {
+                try {
+                    configure(peer, roster);
+                } catch (AdminException e) {
+                    failures.add(peer.id().node() + " will learn of the change later: " + e.getMessage());
+                }
+            }
+            if (failures.size() == replicas.size()) {
+                throw new AdminException("BEHIND", "no replica has the change yet: " + String.join("; ", failures));
+            }
+            failures.forEach(progress);
+            return ClusterCalls.none();
+        });
+    }
+
+    void add(Peer peer) {
+        new EngineChecks(calls).checkJoining(shard, shard.peers(), peer, calls.deadline());
+        ReplicaRoster roster = decide(arguments().set("add", DescriptorJson.write(peer)));
+        try {
+            open(peer, roster);
+        } catch (AdminException e) {
+            if (!e.error().equals(AdminProtocol.MEMBERS_CHANGED)) {
+                throw e;
+            }
+            progress.accept(peer.id().node() + " still has the replica that was removed earlier; deleting it");
+            calls.call(peer.address(), "shard.close", DescriptorJson.write(shard), STEP);
+            open(peer, roster);
+        }
+        announce(roster, roster.peers());
+        progress.accept(peer.id().node() + " receives the shard, and takes writes once it has caught up");
+        awaitJoined(peer);
+    }
+
+    private void open(Peer peer, ReplicaRoster roster) {
+        long deadline = calls.deadline();
+        // A replica that the shard was created with may not have been opened yet.
+        ObjectNode opening = DescriptorJson.opening(
+                        shard.withPeers(roster.peers()), roster.joined().get(peer) == 0)
+                .put("peer", peer.id().toString());
+        calls.eventually(deadline, "node " + peer.id().node() + " at " + peer.address(), () -> {
+            calls.call(peer.address(), "shard.open", opening, ClusterCalls.remaining(deadline));
+            return configure(peer, roster);
+        });
+    }
+
+    /** The timeout counts from the last progress, because a large state may take hours. */
+    private void awaitJoined(Peer peer) {
+        long[] deadline = {calls.deadline()};
+        long[] seen = {0};
+        Attempts.eventually(() -> deadline[0], peer.id().node() + " to catch up", () -> {
+            JsonNode status = calls.statusOf(shard.shard(), peer.address()).orElseGet(ClusterCalls::none);
+            if (ClusterCalls.members(status).contains(peer)) {
+                return status;
+            }
+            long now = status.path("appliedLsn").asLong()
+                    + status.path("receivedBytes").asLong();
+            if (now > seen[0]) {
+                seen[0] = now;
+                deadline[0] = calls.deadline();
+            }
+            throw new AdminException(
+                    "BEHIND",
+                    peer.id().node() + " has not caught up with shard " + shard.shard() + ": "
+                            + status.path("problem").asText("it needs one other replica that answers"));
+        });
+    }
+
+    /** @param known the node's replica, or the node as the cluster knows it if it has none */
+    void remove(Peer known) {
+        NodeId node = known.id().node();
+        ReplicaRoster before = decide(arguments());
+        if (before.joined().size() > 1) {
+            before.on(node).ifPresent(leaving -> handOver(leaving, before));
+        }
+        ReplicaRoster after = decide(arguments().put("remove", node.value()));
+        announce(after, after.peers());
+        try {
+            ObjectNode close = DescriptorJson.write(shard);
+            calls.callChecked(before.on(node).orElse(known).address(), "shard.close", close, STEP);
+        } catch (AdminException e) {
+            progress.accept(
+                    "the data of shard " + shard.shard() + " on " + node + " was not deleted: " + e.getMessage());
+        }
+    }
+
+    /** The removal fences the replica, so writes that only it has would be lost. */
+    private void handOver(Peer leaving, ReplicaRoster roster) {
+        long deadline = calls.deadline();
+        Duration timeout = ClusterCalls.ofOneCall(ClusterCalls.remaining(deadline));
+        ObjectNode arguments =
+                arguments().put("peer", leaving.id().toString()).put("timeoutMillis", Math.max(1, timeout.toMillis()));
+        boolean serves = calls.statusOf(shard.shard(), leaving.address())
+                .filter(status ->
+                        status.path("self").asText().equals(leaving.id().toString()))
+                .filter(status -> ClusterCalls.members(status).contains(leaving))
+                .isPresent();
+        if (serves) {
+            configure(leaving, roster);
+            calls.call(leaving.address(), AdminProtocol.HAND_OVER, arguments, timeout.plus(STEP));
+        } else {
+            progress.accept(leaving.id() + " does not serve the shard; writes that no other replica has are lost");
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Hosts the replicas of shards without a leader: their store, their checkpoints and their face to clients. API: internal. */
+package io.quorate.statemachine.shard.multimaster;
