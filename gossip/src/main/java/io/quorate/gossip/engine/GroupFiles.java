@@ -1,0 +1,56 @@
+package io.quorate.gossip.engine;
+
+import io.quorate.wal.io.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/** The paths of one replica below the engine's directory; see {@link GossipEngine}. */
+record GroupFiles(Path root, UUID group) {
+    Path directory() {
+        return root.resolve(group.toString());
+    }
+
+    Path replica() {
+        return directory().resolve("replica");
+    }
+
+    Path log() {
+        return directory().resolve("log");
+    }
+
+    Path left() {
+        return root.resolve(group + ".left");
+    }
+
+    Path newIncoming() {
+        return root.resolve("incoming").resolve(UUID.randomUUID().toString());
+    }
+
+    /**
+     * Gives the replica its origin. The log's directory exists first, so that its absence later means that it was lost.
+     *
+     * @throws IOException if a deleted replica had this origin or a later one
+     */
+    void begin(ReplicaFile file) throws IOException {
+        if (ReplicaFile.read(left())
+                .filter(earlier -> earlier.self().joined() >= file.self().joined())
+                .isPresent()) {
+            throw new IOException(
+                    "the data of replica " + file.self()
+                            + " was deleted, so it would use sequence numbers twice; remove the node from the shard and add it again");
+        }
+        DurableFiles.createDirectories(log());
+        file.write(replica());
+    }
+
+    void delete() throws IOException {
+        if (Files.exists(replica())) {
+            DurableFiles.writeAtomically(left(), ByteBuffer.wrap(Files.readAllBytes(replica())));
+        }
+        DurableFiles.deleteTree(directory());
+        DurableFiles.syncDirectory(root);
+    }
+}

@@ -1,0 +1,512 @@
+package io.quorate.gossip.engine;
+
+import io.quorate.gossip.replication.Action;
+import io.quorate.gossip.replication.GossipReplica;
+import io.quorate.gossip.replication.LogRange;
+import io.quorate.gossip.replication.PeerProgress;
+import io.quorate.gossip.replication.ReplicaSet;
+import io.quorate.gossip.replication.ReplicationSettings;
+import io.quorate.gossip.replication.WriteBatch;
+import io.quorate.gossip.replication.WriteRefusal;
+import io.quorate.gossip.storage.ReplicaLog;
+import io.quorate.gossip.storage.ReplicaLogException;
+import io.quorate.gossip.wire.ReplicationPacket;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.EventLoop;
+import io.quorate.wal.engine.MultiMasterGroup;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.MembershipException;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.VersionVector;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link GossipReplica} and its state on one event loop. All events that are queued share one {@link #settle}, and all writes that
+ * arrive during an fsync share the next one. The methods that are not private are thread-safe.
+ */
+final class ReplicaLoop {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaLoop.class);
+    private static final long MAX_INBOUND_BYTES = 64 << 20;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration CONFIGURE_TIMEOUT = Duration.ofSeconds(4);
+
+    /** How long a replica refuses writes after a handover, if its removal does not follow. */
+    private static final Duration REMOVAL = Duration.ofMinutes(1);
+
+    /** What other threads see of the replica. */
+    record Published(
+            MultiMasterGroup.Progress progress,
+            VersionVector applied,
+            long unstable,
+            long unshipped,
+            long silentMillis) {}
+
+    private final GroupParts parts;
+    private final Origin self;
+    private final String name;
+    private final ReplicaLog replicaLog;
+    private final GossipReplica core;
+    private final EventLoop loop;
+    private final ClientWrites writes;
+    private final SnapshotFetch fetch;
+    private final LoopConditions conditions = new LoopConditions();
+    private final AtomicLong inboundBytes = new AtomicLong();
+    private final AtomicBoolean tickQueued = new AtomicBoolean();
+
+    /** Synced batches that are not applied yet, in causal order. */
+    private final Deque<WriteBatch> delivered = new ArrayDeque<>();
+
+    private ReplicaFile file;
+    private StoredKeys keys;
+    private boolean settleQueued;
+    private boolean collecting;
+    private long durableVersion;
+    private long leavingUntilNanos = System.nanoTime();
+    private Optional<String> clockProblem = Optional.empty();
+    private Optional<String> snapshotProblem = Optional.empty();
+
+    /** The append that found the disk full, and is tried again. */
+    private Optional<Action.Persist> unwritten = Optional.empty();
+
+    private Optional<String> logFull = Optional.empty();
+    private long retryNanos;
+    private CompletableFuture<Void> appending = CompletableFuture.completedFuture(null);
+    private volatile Optional<String> stopped = Optional.empty();
+    private volatile Published published;
+
+    /** Replays the log onto the restored store. The caller closes the log if this fails. */
+    ReplicaLoop(GroupParts parts, ReplicaFile file, ReplicaLog replicaLog) throws IOException {
+        this.parts = parts;
+        this.file = file;
+        this.self = file.self();
+        this.name = self.peer() + "/" + parts.shard().shard();
+        this.replicaLog = replicaLog;
+        this.keys = new StoredKeys(parts.store(), parts.policy());
+        VersionVector checkpoint = keys.applied();
+        replicaLog.replay(checkpoint, keys::apply);
+        keys.flush();
+        this.core =
+                new GossipReplica(self, file.replicas(), replicaLog.state(), checkpoint, ReplicationSettings.DEFAULT);
+        core.checkpointed(checkpoint);
+        this.durableVersion =
+                replicaLog.state().replicas().map(ReplicaSet::version).orElse(-1L);
+        this.loop = new EventLoop(parts.threads().loops());
+        this.writes = new ClientWrites(self, core);
+        this.fetch = new SnapshotFetch(parts);
+        publish();
+    }
+
+    Published published() {
+        return published;
+    }
+
+    long logBytes() {
+        return replicaLog.sizeBytes();
+    }
+
+    long waitingBytes() {
+        return writes.bytes();
+    }
+
+    private void post(Runnable event) {
+        post(event, () -> {});
+    }
+
+    private void post(Runnable event, Runnable ifStopped) {
+        loop.post(() -> {
+            if (stopped.isPresent() || !guarded(event)) {
+                ifStopped.run();
+            } else if (!settleQueued) {
+                settleQueued = true;
+                loop.post(() -> {
+                    settleQueued = false;
+                    if (stopped.isEmpty()) {
+                        guarded(this::settle);
+                    }
+                });
+            }
+        });
+    }
+
+    private boolean guarded(Runnable task) {
+        try {
+            task.run();
+            return true;
+        } catch (RuntimeException | Error e) {
+            log.error("[{}] the replica stops", name, e);
+            stop("the replica has stopped: " + e);
+            parts.store().failed(e);
+            return false;
+        }
+    }
+
+    private void stop(String why) {
+        if (stopped.isEmpty()) {
+            stopped = Optional.of(why);
+            fetch.cancel();
+            writes.abandon(published.applied().get(self), why);
+            rejectQueued();
+            conditions.failAll(unavailable());
+            publish();
+        }
+    }
+
+    private void rejectQueued() {
+        writes.rejectQueued(new Rejected(RejectReason.UNAVAILABLE, name + ": " + stopped.orElseThrow()));
+    }
+
+    private ReadUnavailableException unavailable() {
+        return new ReadUnavailableException(RejectReason.UNAVAILABLE, name + ": " + stopped.orElseThrow());
+    }
+
+    void write(ClientWrites.Request request) {
+        writes.offer(request);
+        post(() -> {}, this::rejectQueued);
+    }
+
+    /** Drops the packet if too many wait; anti-entropy repairs that. */
+    void receive(Delivery delivery, int sizeBytes) {
+        ReplicationPacket packet = delivery.packet();
+        if (!packet.to().equals(self) || inboundBytes.get() > MAX_INBOUND_BYTES) {
+            return;
+        }
+        inboundBytes.addAndGet(sizeBytes);
+        post(() -> {
+            inboundBytes.addAndGet(-sizeBytes);
+            if (!file.addresses().containsKey(packet.from())) {
+                learn(Map.of(packet.from(), delivery.sender()));
+            }
+            if (core.replicas().contains(packet.from())) {
+                keys.state().observeClock(packet.from(), packet.clockMillis(), System.currentTimeMillis());
+            }
+            core.receive(packet.from(), packet.messages());
+        });
+    }
+
+    private void learn(Map<Origin, String> addresses) {
+        ReplicaFile more = file.with(addresses);
+        if (!more.equals(file)) {
+            file = more;
+            try {
+                more.write(parts.files().replica());
+            } catch (IOException e) {
+                log.warn("[{}] cannot store the addresses of its peers; it learns them again after a restart", name, e);
+            }
+        }
+    }
+
+    void tick() {
+        if (stopped.isEmpty() && tickQueued.compareAndSet(false, true)) {
+            post(() -> {
+                tickQueued.set(false);
+                long now = System.nanoTime();
+                core.tick(TimeUnit.NANOSECONDS.toMillis(now));
+                writes.expire(keys.applied().get(self), now);
+                collecting = collecting && keys.collect(core.stable());
+                if (now - retryNanos >= 0) {
+                    unwritten.ifPresent(this::persist);
+                }
+            });
+        }
+    }
+
+    void checkpointed(VersionVector covered) {
+        post(() -> core.checkpointed(covered));
+    }
+
+    private CompletableFuture<Void> await(
+            Runnable first, BooleanSupplier holds, Duration timeout, Supplier<RuntimeException> late) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        post(
+                () -> {
+                    first.run();
+                    conditions.add(holds, timeout, late, done);
+                },
+                () -> done.completeExceptionally(unavailable()));
+        return done;
+    }
+
+    CompletableFuture<Void> awaitApplied(VersionVector token, Duration timeout) {
+        Published now = published;
+        if (now.applied().covers(token) && isMember(now) && stopped.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return await(
+                () -> {},
+                () -> keys.applied().covers(token) && isMember(published),
+                timeout,
+                () -> new ReadUnavailableException(
+                        RejectReason.UNAVAILABLE,
+                        isMember(published)
+                                ? name + " has applied " + keys.applied() + ", but the session token needs " + token
+                                : name + " is joining the shard, or was removed from it"));
+    }
+
+    private boolean isMember(Published state) {
+        return state.progress().peers().stream().anyMatch(peer -> peer.id().equals(self.peer()));
+    }
+
+    CompletableFuture<Void> configure(ReplicaFile offered) {
+        if (offered.self().joined() > self.joined()) {
+            return CompletableFuture.failedFuture(new MembershipException(
+                    MembershipException.Fate.MEMBERS_CHANGED,
+                    "replica " + self + " was removed, and its node added again"));
+        }
+        return await(
+                () -> {
+                    learn(offered.addresses());
+                    core.configure(offered.replicas());
+                },
+                () -> durableVersion >= offered.replicas().version(),
+                CONFIGURE_TIMEOUT,
+                () -> new MembershipException(
+                        MembershipException.Fate.INDETERMINATE, name + " has not stored the new replica set yet"));
+    }
+
+    CompletableFuture<Void> handOver(Duration timeout) {
+        return await(
+                () -> leavingUntilNanos =
+                        System.nanoTime() + timeout.plus(REMOVAL).toNanos(),
+                this::isHandedOver,
+                timeout,
+                () -> {
+                    leavingUntilNanos = System.nanoTime();
+                    return new MembershipException("no other replica has all writes of " + name
+                            + "; start or reconnect the others, or stop this node to give those writes up");
+                });
+    }
+
+    private boolean isHandedOver() {
+        VersionVector durable = core.durable();
+        return durable.get(self) == core.lastProposed()
+                && core.peers().stream()
+                        .anyMatch(peer -> peer.joined() && peer.durable().covers(durable));
+    }
+
+    private void settle() {
+        refusal().ifPresentOrElse(writes::rejectQueued, () -> writes.propose(keys));
+        perform();
+        if (applyDelivered()) {
+            core.applied(keys.applied());
+            refusal().ifPresentOrElse(writes::rejectQueued, () -> writes.propose(keys));
+            perform();
+        }
+        publish();
+        writes.answer(keys.applied().get(self));
+        conditions.check(System.nanoTime());
+    }
+
+    /** An overloaded core only delays writes. */
+    private Optional<Rejected> refusal() {
+        if (leavingUntilNanos - System.nanoTime() > 0) {
+            return Optional.of(new Rejected(RejectReason.UNAVAILABLE, name + " is being removed from the shard"));
+        }
+        return core.refusal()
+                .filter(refusal -> refusal != WriteRefusal.OVERLOADED)
+                .map(WriteRefusal::explanation)
+                .or(() -> stopped)
+                .map(why -> new Rejected(RejectReason.UNAVAILABLE, name + ": " + why))
+                .or(() -> logFull.or(parts.store()::diskFull).map(why -> new Rejected(RejectReason.DISK_FULL, why)));
+    }
+
+    /** A batch from a clock that is too far ahead waits, and so does what depends on it. The others pass it. */
+    private boolean applyDelivered() {
+        VersionVector before = keys.applied();
+        long now = System.currentTimeMillis();
+        clockProblem = Optional.empty();
+        for (int left = stopped.isEmpty() ? delivered.size() : 0; left > 0; left--) {
+            WriteBatch batch = delivered.remove();
+            long delay = batch.origin().equals(self)
+                    ? 0
+                    : keys.state().delayMillis(batch.writes().get(batch.writes().size() - 1), now);
+            if (delay <= 0 && keys.isNext(batch)) {
+                keys.apply(batch);
+            } else {
+                delivered.add(batch);
+                if (clockProblem.isEmpty()) {
+                    clockProblem = Optional.of("writes of " + batch.origin() + " wait for " + delay
+                            + " ms, because their timestamps are ahead of this node's clock; correct the clocks");
+                }
+            }
+        }
+        keys.flush();
+        return keys.applied() != before;
+    }
+
+    private void perform() {
+        for (Action action : stopped.isEmpty() ? core.takeActions() : List.<Action>of()) {
+            if (action instanceof Action.Persist persist) {
+                persist(persist);
+            } else if (action instanceof Action.Send send) {
+                send(send);
+            } else if (action instanceof Action.Deliver deliver) {
+                delivered.addAll(deliver.batches());
+            } else if (action instanceof Action.ReadRange request) {
+                parts.threads().readers().execute(() -> read(request));
+            } else if (action instanceof Action.Stable) {
+                collecting = true;
+            } else if (action instanceof Action.FetchSnapshot request) {
+                fetch(request);
+            } else if (action instanceof Action.Reconfigured change) {
+                durableVersion = change.replicas().version();
+                log.info("[{}] replicas={} version={}", name, change.replicas().replicas(), durableVersion);
+            } else if (action instanceof Action.Halt halt) {
+                log.error("[{}] {}", name, halt.reason());
+                stop(halt.reason());
+            } else {
+                throw new AssertionError("unhandled: " + action);
+            }
+        }
+    }
+
+    private void send(Action.Send send) {
+        String address = file.addresses().get(send.to());
+        if (address != null) {
+            ShardDescriptor shard = parts.shard();
+            ReplicationPacket packet = new ReplicationPacket(
+                    shard.shard(), shard.generation(), self, send.to(), send.messages(), System.currentTimeMillis());
+            parts.transport().send(address, new Delivery(file.addresses().get(self), packet).encode());
+        }
+    }
+
+    private void persist(Action.Persist persist) {
+        unwritten = Optional.empty();
+        appending = CompletableFuture.runAsync(
+                () -> append(persist), parts.threads().disk());
+    }
+
+    private void append(Action.Persist persist) {
+        try {
+            replicaLog.append(persist.items());
+            post(() -> {
+                logFull = Optional.empty();
+                core.persisted();
+            });
+        } catch (ReplicaLogException | RuntimeException e) {
+            post(() -> {
+                if (!(e instanceof ReplicaLogException named)
+                        || named.reason() != ReplicaLogException.Reason.DISK_FULL) {
+                    throw new IllegalStateException(e.getMessage(), e);
+                }
+                logFull = Optional.of(e.getMessage());
+                unwritten = Optional.of(persist);
+                retryNanos = System.nanoTime() + RETRY_NANOS;
+            });
+        }
+    }
+
+    private void read(Action.ReadRange request) {
+        try {
+            LogRange range = replicaLog.read(request.have(), request.maxBytes());
+            post(() -> core.rangeRead(request, range));
+        } catch (ReplicaLogException | RuntimeException e) {
+            post(() -> {
+                throw new IllegalStateException(e.getMessage(), e);
+            });
+        }
+    }
+
+    private void fetch(Action.FetchSnapshot request) {
+        log.info("[{}] fetching a checkpoint from {}", name, request.from());
+        fetch.start(file.addresses().get(request.from())).whenComplete((fetched, failure) -> {
+            if (failure == null) {
+                post(() -> install(request, fetched), () -> SnapshotFetch.discard(fetched.directory()));
+            } else {
+                post(() -> fetchFailed(request, failure.getMessage()));
+            }
+        });
+    }
+
+    private void fetchFailed(Action.FetchSnapshot request, String why) {
+        snapshotProblem = Optional.of("cannot fetch a checkpoint from " + request.from() + ", and tries again: " + why);
+        log.info("[{}] {}", name, snapshotProblem.get());
+        core.snapshotFailed();
+    }
+
+    private void install(Action.FetchSnapshot request, SnapshotFetch.Fetched fetched) {
+        VersionVector vector = fetched.vector();
+        if (!vector.covers(request.atLeast().join(core.durable())) || vector.get(self) < core.lastProposed()) {
+            SnapshotFetch.discard(fetched.directory());
+            fetchFailed(request, "it lacks writes that this replica has");
+            return;
+        }
+        try {
+            parts.store().install(fetched.directory());
+        } catch (IOException e) {
+            SnapshotFetch.discard(fetched.directory());
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+        keys = new StoredKeys(parts.store(), parts.policy());
+        delivered.clear();
+        snapshotProblem = Optional.empty();
+        core.snapshotInstalled(vector);
+        core.checkpointed(vector);
+        log.info("[{}] installed a checkpoint at {}", name, vector);
+    }
+
+    private void publish() {
+        VersionVector applied = stopped.isPresent() ? published.applied() : keys.applied();
+        VersionVector known = core.durable();
+        long shipped = core.peers().isEmpty() ? core.lastProposed() : 0;
+        long silentMillis = 0;
+        for (PeerProgress peer : core.peers()) {
+            known = known.join(peer.durable());
+            shipped = Math.max(shipped, peer.durable().get(self));
+            silentMillis = Math.max(silentMillis, peer.silentMillis());
+        }
+        Optional<WriteRefusal> refusal = core.refusal();
+        List<Peer> peers = refusal.equals(Optional.of(WriteRefusal.JOINING))
+                ? List.of()
+                : core.replicas().replicas().stream()
+                        .filter(file.addresses()::containsKey)
+                        .map(replica ->
+                                new Peer(replica.peer(), file.addresses().get(replica), Role.VOTER))
+                        .toList();
+        if (applied.covers(known)) {
+            snapshotProblem = Optional.empty();
+        }
+        Optional<String> problem = stopped.or(() -> logFull)
+                .or(() -> refusal.filter(WriteRefusal.REMOVED::equals).map(WriteRefusal::explanation))
+                .or(() -> clockProblem)
+                .or(() -> snapshotProblem);
+        published = new Published(
+                new MultiMasterGroup.Progress(peers, applied.count(), known.count(), fetch.receivedBytes(), problem),
+                applied,
+                applied.count() - core.stable().count(),
+                core.lastProposed() - shipped,
+                silentMillis);
+    }
+
+    /** Stops the replica, and completes when neither the loop nor the disk thread works for it. */
+    CompletableFuture<Void> stop() {
+        CompletableFuture<Void> idle = new CompletableFuture<>();
+        loop.post(() -> {
+            stop("the shard is closed on this node");
+            appending.whenComplete((nothing, failure) -> idle.complete(null));
+        });
+        return idle;
+    }
+
+    void closeLog() throws IOException {
+        replicaLog.close();
+    }
+}

@@ -1,0 +1,130 @@
+package io.quorate.gossip.engine;
+
+import io.quorate.gossip.conflict.KeyStore;
+import io.quorate.gossip.conflict.KeyView;
+import io.quorate.gossip.conflict.KeyedState;
+import io.quorate.gossip.conflict.MergeFunctions;
+import io.quorate.gossip.replication.WriteBatch;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.engine.ReplicaStore;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.merge.ConflictPolicy;
+import io.quorate.wal.merge.VersionVector;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/** A replica's keyed state in the node's store, with the vector of what it holds. The event loop owns it. */
+final class StoredKeys implements KeyStore {
+    private static final int FLUSH_BYTES = 4 << 20;
+    private static final int COLLECTED_PER_TICK = 2000;
+
+    private final ReplicaStore store;
+    private final ReplicaStore.View view;
+    private final KeyedState state;
+    private Map<Bytes, Optional<Bytes>> changes = new HashMap<>();
+    private long changedBytes;
+
+    /** Includes the changes that are not flushed yet. */
+    private VersionVector applied;
+
+    private VersionVector flushed;
+
+    StoredKeys(ReplicaStore store, ConflictPolicy policy) {
+        this.store = store;
+        this.view = store.latest();
+        this.applied = vectorOf(view.position());
+        this.flushed = applied;
+        this.state = new KeyedState(policy, MergeFunctions.find(policy), this);
+    }
+
+    static VersionVector vectorOf(Optional<Bytes> position) {
+        return position.map(bytes -> Decoder.decode("the position of a gossip replica", bytes, VersionVector::readFrom))
+                .orElse(VersionVector.EMPTY);
+    }
+
+    static KeyView keysOf(ReplicaStore.View view) {
+        return new KeyView() {
+            @Override
+            public Optional<Bytes> get(Bytes key) {
+                return view.get(key);
+            }
+
+            @Override
+            public void scan(Bytes from, Optional<Bytes> to, BiPredicate<Bytes, Bytes> visitor) {
+                view.scan(from, to, visitor);
+            }
+        };
+    }
+
+    KeyedState state() {
+        return state;
+    }
+
+    VersionVector applied() {
+        return applied;
+    }
+
+    @Override
+    public Optional<Bytes> get(Bytes key) {
+        Optional<Bytes> changed = changes.get(key);
+        return changed != null ? changed : view.get(key);
+    }
+
+    @Override
+    public void scan(Bytes from, Optional<Bytes> to, BiPredicate<Bytes, Bytes> visitor) {
+        view.scan(from, to, visitor);
+    }
+
+    @Override
+    public void put(Bytes key, Bytes value) {
+        changes.put(key, Optional.of(value));
+        changedBytes += key.length() + value.length();
+    }
+
+    @Override
+    public void delete(Bytes key) {
+        changes.put(key, Optional.empty());
+        changedBytes += key.length();
+    }
+
+    /** Returns true if all that a batch depends on is applied. */
+    boolean isNext(WriteBatch batch) {
+        return applied.get(batch.origin()) == batch.first() - 1 && applied.covers(batch.seen());
+    }
+
+    void apply(WriteBatch batch) {
+        if (!isNext(batch)) {
+            throw new IllegalStateException(batch + " after " + batch.seen() + " does not follow " + applied);
+        }
+        for (int i = 0; i < batch.writes().size(); i++) {
+            state.apply(this, batch.dot(i), batch.seen(), batch.writes().get(i));
+        }
+        applied = applied.with(batch.lastDot());
+        if (changedBytes >= FLUSH_BYTES) {
+            flush();
+        }
+    }
+
+    /** Deletes some tombstones, and returns true if there may be more. */
+    boolean collect(VersionVector stable) {
+        boolean more = state.collect(this, stable, COLLECTED_PER_TICK) == COLLECTED_PER_TICK;
+        flush();
+        return more;
+    }
+
+    void flush() {
+        if (changes.isEmpty() && flushed == applied) {
+            return;
+        }
+        state.finishBatch(this);
+        Encoder position = new Encoder();
+        applied.writeTo(position);
+        store.write(changes, position.toBytes());
+        changes = new HashMap<>();
+        changedBytes = 0;
+        flushed = applied;
+    }
+}

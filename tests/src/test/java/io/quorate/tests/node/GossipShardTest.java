@@ -1,0 +1,214 @@
+package io.quorate.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.logapp.LogApplication;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.merge.MergeCommand;
+import io.quorate.wal.merge.MergeQuery;
+import io.quorate.wal.merge.MergeRead;
+import io.quorate.wal.merge.MergeResult;
+import io.quorate.wal.merge.VersionVector;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A gossip shard on three whole nodes. Every write increments one counter, so a write that is lost or applied twice shows. */
+@Tag("integration")
+class GossipShardTest {
+    private static final ShardId CARTS = new ShardId("carts");
+    private static final Bytes KEY = Bytes.utf8("counter");
+    private static final Duration TIMEOUT = Nodes.PATIENCE;
+    private static final List<String> ALL = List.of("n1", "n2", "n3");
+
+    @TempDir
+    Path directory;
+
+    private Nodes nodes;
+    private ClusterAdmin admin;
+
+    @BeforeEach
+    void start() throws IOException {
+        nodes = new Nodes(directory, name -> new LogApplication());
+        for (String name : ALL) {
+            nodes.start(name);
+        }
+        admin = nodes.admin();
+        admin.init(3);
+        admin.createShard(CARTS, "kv", List.of(), 3, Consensus.GOSSIP);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        admin.close();
+        nodes.close();
+    }
+
+    private HostedShard replica(String name) {
+        return nodes.node(name).host().orElseThrow().find(CARTS).orElseThrow();
+    }
+
+    private CompletableFuture<AppendOutcome> increment(String name, WriteConcern concern, Duration timeout) {
+        Bytes command = new MergeCommand.Increment(KEY, 1).encode();
+        return replica(name).append(LogRecord.sessionless(EntryKind.USER, command), concern, timeout);
+    }
+
+    private void write(List<String> names, int each, WriteConcern concern) {
+        List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
+        for (int i = 0; i < each; i++) {
+            names.forEach(name -> outcomes.add(increment(name, concern, TIMEOUT)));
+        }
+        outcomes.forEach(outcome -> assertThat(outcome.join())
+                .isInstanceOfSatisfying(
+                        Committed.class, done -> assertThat(done.missing()).isEmpty()));
+    }
+
+    private MergeResult.Found read(String name, VersionVector token) {
+        Bytes query = new MergeRead(token, new MergeQuery.Get(KEY)).encode();
+        return (MergeResult.Found) MergeResult.decode(replica(name)
+                .query(query, ReadConsistency.EVENTUAL, TIMEOUT)
+                .join()
+                .value());
+    }
+
+    private long counter(String name) {
+        return read(name, VersionVector.EMPTY)
+                .state()
+                .map(state -> state.counter().orElseThrow())
+                .orElse(0L);
+    }
+
+    private void awaitConverged(List<String> names, long expected) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        names.forEach(name -> assertThat(counter(name)).as(name).isEqualTo(expected)));
+        assertThat(names.stream()
+                        .map(name -> replica(name).digest().join().sha256())
+                        .distinct())
+                .hasSize(1);
+    }
+
+    @Test
+    void everyReplicaTakesWritesAndALoneOneAlsoAfterARestart() throws IOException {
+        write(ALL, 500, WriteConcern.ALL);
+        awaitConverged(ALL, 1500);
+        assertThat(admin.checkpoint(CARTS).values()).hasSize(3).noneMatch(answer -> answer.has("error"));
+        write(ALL, 100, WriteConcern.MAJORITY);
+        awaitConverged(ALL, 1800);
+        for (String name : ALL) {
+            nodes.stop(name);
+        }
+
+        nodes.start("n1");
+        assertThat(counter("n1")).isEqualTo(1800);
+        write(List.of("n1"), 10, WriteConcern.ONE);
+        assertThat(increment("n1", WriteConcern.MAJORITY, Duration.ofSeconds(3)).join())
+                .isInstanceOfSatisfying(
+                        Committed.class, done -> assertThat(done.missing()).containsExactly("n2", "n3"));
+        assertThat(admin.find(CARTS).peers()).hasSize(3);
+        VersionVector token = read("n1", VersionVector.EMPTY).applied();
+        nodes.stop("n1");
+
+        nodes.start("n2");
+        write(List.of("n2"), 10, WriteConcern.ONE);
+        assertThatThrownBy(() -> read("n2", token)).hasMessageContaining("session token");
+        nodes.start("n1");
+        nodes.start("n3");
+        awaitConverged(ALL, 1821);
+        assertThat(read("n2", token).applied().covers(token)).isTrue();
+    }
+
+    @Test
+    void replicasAreRemovedWipedAndAddedWithoutLosingAWrite() throws IOException {
+        write(ALL, 100, WriteConcern.ONE);
+        admin.removePeer(CARTS, new NodeId("n3"));
+        assertThat(nodes.node("n3").host().orElseThrow().find(CARTS)).isEmpty();
+        write(List.of("n1", "n2"), 50, WriteConcern.ALL);
+        admin.addPeer(CARTS, nodes.address("n3"), true);
+        write(ALL, 100, WriteConcern.ALL);
+        awaitConverged(ALL, 700);
+
+        admin.checkpoint(CARTS);
+        await().atMost(TIMEOUT).until(() -> ALL.stream().allMatch(this::isStable));
+        nodes.stop("n2");
+        DurableFiles.deleteTree(directory.resolve("n2"));
+        admin.removePeer(CARTS, new NodeId("n2"));
+        admin.addPeer(CARTS, nodes.start("n4"), true);
+        assertThat(nodes.node("n4").host().orElseThrow().find(CARTS)).isPresent();
+        assertThat(directory.resolve("n4").resolve("checkpoints"))
+                .as("the logs were collected, so it got a checkpoint")
+                .isNotEmptyDirectory();
+        List<String> now = List.of("n1", "n3", "n4");
+        write(now, 100, WriteConcern.ALL);
+        nodes.stop("n4");
+        nodes.start("n4");
+        write(now, 100, WriteConcern.ALL);
+        awaitConverged(now, 1300);
+        assertThat(admin.digests(CARTS)).containsOnlyKeys(now);
+    }
+
+    private boolean isStable(String name) {
+        return replica(name)
+                .metrics()
+                .getGauges((metric, gauge) -> metric.contains("gossip.unstable"))
+                .values()
+                .stream()
+                .map(gauge -> gauge.getValue())
+                .toList()
+                .equals(List.of(0L));
+    }
+
+    @Test
+    void whatNeedsALeaderIsRefusedByNameAndTheShardCanBeRemoved() {
+        assertThatThrownBy(() -> admin.slots(CARTS)).hasMessageContaining("is a gossip shard");
+        assertThatThrownBy(() -> admin.transferLeadership(CARTS, new NodeId("n1")))
+                .hasMessageContaining("no leader");
+        assertThatThrownBy(() -> admin.tail(CARTS, new Lsn(1), Duration.ZERO)).hasMessageContaining("reads by LSN");
+        assertThatThrownBy(() -> admin.skipEntry(CARTS, new Lsn(1))).hasMessageContaining("is a gossip shard");
+        assertThatThrownBy(() -> admin.addPeer(CARTS, nodes.address("n1"), Role.OBSERVER))
+                .hasMessageContaining("no observers");
+        assertThatThrownBy(() -> admin.createStandby(new ShardId("copy"), "kv", List.of(), 3, Consensus.GOSSIP))
+                .hasMessageContaining("cannot be a standby");
+        assertThatThrownBy(() -> replica("n1")
+                        .readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)
+                        .join())
+                .hasMessageContaining("session token");
+        assertThat(increment("n1", WriteConcern.quorum(4), TIMEOUT).join()).isInstanceOf(Rejected.class);
+        LogRecord garbled = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("garbled"));
+        assertThat(replica("n1").append(garbled, WriteConcern.ONE, TIMEOUT).join())
+                .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
+                        .isEqualTo(RejectReason.INVALID));
+        write(ALL, 1, WriteConcern.ALL);
+
+        admin.removeShard(CARTS);
+        admin.createShard(CARTS, "kv", List.of(), 3, Consensus.GOSSIP);
+        write(ALL, 2, WriteConcern.ALL);
+        awaitConverged(ALL, 6);
+    }
+}
