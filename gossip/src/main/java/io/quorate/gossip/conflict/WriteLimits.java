@@ -6,6 +6,7 @@ import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.wal.merge.DataType;
 import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.MergeCommand;
+import io.quorate.wal.merge.MergeCommand.Delete;
 import io.quorate.wal.merge.MergeCommand.Increment;
 import io.quorate.wal.merge.MergeCommand.Keep;
 import io.quorate.wal.merge.MergeCommand.Put;
@@ -54,7 +55,7 @@ final class WriteLimits {
     boolean needsRecord(MergeCommand command) {
         return command instanceof Put put
                 ? put.context().isPresent() && !lastWriterWins
-                : !Effect.clears(command, DataType.VALUE) && !(command instanceof Keep);
+                : !(command instanceof Delete || command instanceof Restore);
     }
 
     /** Checks a write and reserves its growth. The record is the caller's own copy, which this changes. */
@@ -76,6 +77,8 @@ final class WriteLimits {
             DataType type = command instanceof UpdateSet ? DataType.SET : DataType.MAP;
             checkType(type, command, record);
             admitGrowth(type, effect, dot, seen, record);
+        } else if (command instanceof Keep keep) {
+            checkType(keep.type(), command, record);
         } else if (command instanceof Restore restore
                 && lastWriterWins
                 && restore.state().values().size() > 1) {
@@ -100,13 +103,13 @@ final class WriteLimits {
                     "the key would have " + cells + " siblings, and the limit is " + maxSiblings
                             + "; read it, and write with the context of that read");
         }
-        if (cells > Math.max(MAX_MEMBERS, cellsBefore)) {
+        if (cells > MAX_MEMBERS && record.count(type) > cellsBefore) {
             throw new WriteRefusedException(
                     Reason.TOO_LARGE,
                     "the " + type + " would have " + cells + " members, and the limit is " + MAX_MEMBERS
                             + "; spread them over several keys");
         }
-        if (bytes > bytesBefore) {
+        if (record.contentBytes() > bytesBefore || type == DataType.VALUE && reserved.bytes() > 0) {
             checkBytes(bytes);
         }
         // Pending puts with the same context each replace the same values, so each counts in full.
