@@ -25,5 +25,13 @@ public enum Finding {
     /** Results do not correspond to the entries applied. */
     WRONG_RESULTS,
     /** The state store does not do what its contract says. */
-    STORE_CONTRACT
+    STORE_CONTRACT,
+    /** A merge function threw or returned null, which leaves the values as siblings. */
+    MERGE_FAILED,
+    /** Merging a value with itself gave another value. */
+    MERGE_NOT_IDEMPOTENT,
+    /** A merge depends on the order of its arguments. */
+    MERGE_NOT_COMMUTATIVE,
+    /** A merge of three values depends on which two are merged first. */
+    MERGE_NOT_ASSOCIATIVE
 }

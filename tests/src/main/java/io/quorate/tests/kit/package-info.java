@@ -1,6 +1,7 @@
 /**
  * Property tests for what users write: an {@link io.quorate.statemachine.app.Application}, an {@link
- * io.quorate.wal.log.EntryApplier} or a {@link io.quorate.statemachine.store.StateStore} of their own.
+ * io.quorate.wal.log.EntryApplier} or a {@link io.quorate.statemachine.store.StateStore} of their own. {@link
+ * io.quorate.tests.kit.MergeCheck} tests the merge function of a gossip shard.
  *
  * <p>Each check generates histories from a seed, drives what is under test through restarts, crashes and repetitions, and compares
  * with a run that had none. What it finds it throws as a {@link io.quorate.tests.kit.CheckFailedError}, which names the rule that was
