@@ -31,6 +31,15 @@ class ApiMarksTest {
     /** What stable types show although it is not stable, by the beginning of the finding, and why they may. */
     private static final Map<String, String> REASONS = Map.ofEntries(
             Map.entry(
+                    "io.quorate.wal.merge.Dot shows io.quorate.wal.codec.",
+                    "the engine's formats embed it; users only compare it and pass it on"),
+            Map.entry(
+                    "io.quorate.wal.merge.Origin shows io.quorate.wal.codec.",
+                    "the engine's formats embed it; users only compare it and pass it on"),
+            Map.entry(
+                    "io.quorate.wal.merge.VersionVector shows io.quorate.wal.codec.",
+                    "the engine's formats embed it; users only compare it and pass it on"),
+            Map.entry(
                     "io.quorate.statemachine.raft.QuorateStateMachine shows org.apache.ratis.",
                     "it is a state machine of Ratis, for those who run Ratis themselves"),
             Map.entry(
