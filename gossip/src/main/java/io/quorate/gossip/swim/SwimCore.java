@@ -163,13 +163,15 @@ public final class SwimCore {
         }
     }
 
-    /** Repairs what gossip has missed. The interval grows by its base value with each doubling of the cluster. */
+    /** Repairs what gossip has missed. Each doubling of a large cluster adds one interval to the mean time between exchanges. */
     private void exchange() {
         if (state.now >= nextExchangeAt) {
+            nextExchangeAt = state.now + state.settings.exchangeInterval().toMillis();
             int doublings = Integer.SIZE - Integer.numberOfLeadingZeros((state.table.live() - 1) / SMALL_CLUSTER);
-            nextExchangeAt = state.now + state.settings.exchangeInterval().toMillis() * (1 + doublings);
-            for (Member member : state.table.pick(1, Member::isLive, state.random)) {
-                state.sendTable(Kind.EXCHANGE, member.address(), Optional.of(member));
+            if (state.random.nextInt(1 + doublings) == 0) {
+                for (Member member : state.table.pick(1, Member::isLive, state.random)) {
+                    state.sendTable(Kind.EXCHANGE, member.address(), Optional.of(member));
+                }
             }
         }
     }
