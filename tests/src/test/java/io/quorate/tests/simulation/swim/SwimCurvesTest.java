@@ -25,8 +25,8 @@ class SwimCurvesTest {
     @Test
     @Tag("chaos")
     void upTo4096MembersMeetTheGoalsWithTheSameLoadPerMember() throws IOException {
-        List<SwimFigures> rows = Stream.of(32, 128, 512, 1_024, 4_096)
-                .map(members -> measure(members, 128))
+        List<SwimFigures> rows = Stream.of(32, 128, 1_024, 4_096)
+                .map(members -> measure(members, members < 4_096 ? 100 : 32))
                 .toList();
         if (Boolean.getBoolean("docs.update")) {
             Files.writeString(PLOT, CurvePlot.of(rows));

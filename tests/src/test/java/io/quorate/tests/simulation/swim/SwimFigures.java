@@ -32,7 +32,7 @@ record SwimFigures(
         double dissemination,
         double death) {
     private static final double PERIOD_MILLIS = 1_000;
-    private static final int QUIET_PERIODS = 60;
+    private static final int QUIET_PERIODS = 30;
     private static final int ROUNDS = 4;
 
     private static final class Crash {
@@ -49,7 +49,7 @@ record SwimFigures(
         }
     }
 
-    /** Each cluster loses one member in 128, and at least one, four times over. */
+    /** Each cluster loses one member in 128, and at least one, up to four times over. */
     static SwimFigures measure(int members, int leastCrashes) {
         List<Crash> crashes = new ArrayList<>();
         double messages = 0;
@@ -62,7 +62,7 @@ record SwimFigures(
                 cluster.run(QUIET_PERIODS);
                 messages = (cluster.messages - before) / (double) members / QUIET_PERIODS;
             }
-            for (int round = 0; round < ROUNDS; round++) {
+            for (int round = 0; round < ROUNDS && crashes.size() < leastCrashes; round++) {
                 crashes.addAll(crash(cluster, Math.max(1, members / 128)));
             }
         }

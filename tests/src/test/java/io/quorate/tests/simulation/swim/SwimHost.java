@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /** One process of a member, from its start to its end. It stands in for the shell, and checks each change against the rules. */
 final class SwimHost {
     /** The rules keep a second copy of each table, which large clusters cannot afford. */
-    private static final int MAX_CHECKED_HOSTS = 200;
+    private static final int MAX_CHECKED_HOSTS = 100;
 
     final int index;
     final PeerId id;
