@@ -19,8 +19,8 @@ final class CausalLog {
     private final int maxPendingBytes;
     /** Batches that came before their predecessors or found no room, by origin and first sequence number. */
     private final Map<Origin, NavigableMap<Long, WriteBatch>> held = new TreeMap<>();
-    /** Accepted, and not yet both durable and applied. */
-    private final Deque<WriteBatch> pending = new ArrayDeque<>();
+    /** Accepted, and not yet both durable and applied. By origin, because the caller may hold one origin back. */
+    private final Map<Origin, Deque<WriteBatch>> pending = new TreeMap<>();
 
     private List<StoredItem> unwritten = new ArrayList<>();
     private List<StoredItem> writing = List.of();
@@ -60,7 +60,7 @@ final class CausalLog {
     }
 
     boolean isIdle() {
-        return pending.isEmpty();
+        return pendingBytes == 0;
     }
 
     boolean isNext(WriteBatch batch) {
@@ -70,7 +70,7 @@ final class CausalLog {
     void accept(WriteBatch batch) {
         accepted = accepted.with(batch.lastDot());
         unwritten.add(batch);
-        pending.add(batch);
+        pending.computeIfAbsent(batch.origin(), origin -> new ArrayDeque<>()).add(batch);
         pendingBytes += batch.sizeBytes();
     }
 
@@ -155,11 +155,12 @@ final class CausalLog {
     }
 
     private void trim() {
-        while (!pending.isEmpty()
-                && applied.covers(pending.peek().lastDot())
-                && durable.covers(pending.peek().lastDot())) {
-            pendingBytes -= pending.remove().sizeBytes();
-        }
+        pending.forEach((origin, queue) -> {
+            long done = Math.min(applied.get(origin), durable.get(origin));
+            while (!queue.isEmpty() && queue.peek().last() <= done) {
+                pendingBytes -= queue.remove().sizeBytes();
+            }
+        });
     }
 
     /** Continues after a snapshot, which is durable and applied. */
