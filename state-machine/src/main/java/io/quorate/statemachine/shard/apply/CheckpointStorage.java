@@ -65,10 +65,17 @@ public final class CheckpointStorage {
         return directory;
     }
 
-    /** Looks again at what is on disk. */
+    /**
+     * Looks again at what is on disk. The name of the returned checkpoint is durable, so the log up to it may be deleted: its writer may
+     * have been killed after the rename, or may not have reached its fsync yet.
+     */
     public Optional<StateCheckpoint> reload() throws IOException {
-        latest = newest();
-        return latest;
+        Optional<StateCheckpoint> found = newest();
+        if (found.isPresent() && !found.equals(latest)) {
+            DurableFiles.syncDirectory(directory);
+        }
+        latest = found;
+        return found;
     }
 
     /** Returns the newest checkpoint as of the last {@link #reload}. */

@@ -150,4 +150,18 @@ class CheckpointCrashTest {
             assertThat(restart(crashed)).as(crashed.toString()).isEqualTo(made);
         }
     }
+
+    @Test
+    void aCheckpointThatWasOnlyRenamedIsSyncedOnceBeforeItIsReliedOn() throws IOException {
+        List<Path> synced = new ArrayList<>();
+        Path real = directory.resolve("sm");
+        CheckpointStorage storage = new CheckpointStorage(new SteppedFiles(() -> {}, synced::add).path(real));
+        Files.createDirectories(real.resolve(CheckpointStorage.nameOf(1, 5)));
+        assertThat(storage.reload().orElseThrow().index()).isEqualTo(5);
+        storage.reload();
+        assertThat(synced).containsExactly(real);
+        Files.createDirectories(real.resolve(CheckpointStorage.nameOf(1, 9)));
+        assertThat(storage.reload().orElseThrow().index()).isEqualTo(9);
+        assertThat(synced).containsExactly(real, real);
+    }
 }

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 
 /**
  * The default file system, for code that is given its paths from here: before each change that it makes there somebody is called, who
@@ -41,9 +42,15 @@ import java.util.concurrent.ExecutorService;
  */
 public final class SteppedFiles extends FileSystemProvider {
     private final Runnable beforeChange;
+    private final Consumer<Path> beforeSync;
 
     public SteppedFiles(Runnable beforeChange) {
+        this(beforeChange, path -> {});
+    }
+
+    public SteppedFiles(Runnable beforeChange, Consumer<Path> beforeSync) {
         this.beforeChange = beforeChange;
+        this.beforeSync = beforeSync;
     }
 
     /** The same path; what is done to it, and to those derived from it, leads here. */
@@ -105,6 +112,7 @@ public final class SteppedFiles extends FileSystemProvider {
     public AsynchronousFileChannel newAsynchronousFileChannel(
             Path path, Set<? extends OpenOption> options, ExecutorService executor, FileAttribute<?>... attributes)
             throws IOException {
+        beforeSync.accept(real(path));
         return AsynchronousFileChannel.open(real(path), options, executor, attributes);
     }
 
