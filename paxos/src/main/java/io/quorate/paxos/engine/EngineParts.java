@@ -2,6 +2,7 @@ package io.quorate.paxos.engine;
 
 import io.quorate.paxos.storage.AcceptorLog;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.EngineContext;
 import java.nio.file.Path;
 import java.util.Set;
 
@@ -12,10 +13,14 @@ import java.util.Set;
  * @param incoming the directory for checkpoints that are being received
  */
 record EngineParts(
-        PeerId self,
+        EngineContext node,
         EngineThreads threads,
         PeerNetwork network,
         AcceptorLog log,
         CheckpointSender checkpoints,
         Set<Runnable> ticking,
-        Path incoming) {}
+        Path incoming) {
+    PeerId self() {
+        return node.self();
+    }
+}

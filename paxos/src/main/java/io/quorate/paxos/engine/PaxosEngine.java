@@ -66,7 +66,7 @@ final class PaxosEngine implements ConsensusEngine {
         EngineThreads threads = new EngineThreads(node.self());
         PeerNetwork network = new PeerNetwork(node, threads);
         parts = new EngineParts(
-                node.self(), threads, network, acceptorLog, checkpoints, ConcurrentHashMap.newKeySet(), incoming);
+                node, threads, network, acceptorLog, checkpoints, ConcurrentHashMap.newKeySet(), incoming);
     }
 
     static PaxosEngine start(EngineContext node) throws IOException {

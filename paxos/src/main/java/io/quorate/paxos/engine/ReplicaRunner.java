@@ -8,6 +8,7 @@ import io.quorate.paxos.core.Recovered;
 import io.quorate.paxos.core.ReplicaProgress;
 import io.quorate.paxos.core.View;
 import io.quorate.paxos.core.Vote;
+import io.quorate.paxos.storage.AcceptorLogException;
 import io.quorate.paxos.storage.GroupRecords;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -301,7 +302,13 @@ final class ReplicaRunner {
         if (stopped.isEmpty()) {
             problem = Optional.of("the Paxos replica has stopped: " + cause);
             stop(problem.get());
-            listener.logFailed(cause);
+            if (cause instanceof AcceptorLogException e && e.reason() == AcceptorLogException.Reason.OVERLOADED) {
+                // Nothing is wrong with the files, and opening the group waits until the queue is written.
+                log.warn("[{}] reopening the Paxos replica: {}", name, e.getMessage());
+                engine.node().reopen(group);
+            } else {
+                listener.logFailed(cause);
+            }
         }
     }
 

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -103,6 +104,7 @@ final class LinkedEngines implements AutoCloseable {
         final Peer peer;
         ConsensusEngine engine;
         volatile Consumer<RecordingReplica> attached = replica -> {};
+        final Set<UUID> toReopen = ConcurrentHashMap.newKeySet();
         private final Map<ShardId, RecordingReplica> replicas = new ConcurrentHashMap<>();
         private volatile Receiver receiver;
 
@@ -150,6 +152,11 @@ final class LinkedEngines implements AutoCloseable {
             attached.accept(replica);
             replicas.put(shard.shard(), replica);
             return replica;
+        }
+
+        @Override
+        public void reopen(UUID group) {
+            toReopen.add(group);
         }
 
         @Override

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -77,6 +78,11 @@ public final class PartitionedPaxos implements EngineProvider {
         @Override
         public GroupListener attach(ShardDescriptor shard, ConsensusGroup group) {
             return real.attach(shard, group);
+        }
+
+        @Override
+        public void reopen(UUID group) {
+            real.reopen(group);
         }
     }
 

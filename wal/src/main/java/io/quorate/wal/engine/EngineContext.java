@@ -5,6 +5,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.UUID;
 
 /** What a node gives to one of its engines. Thread-safe. */
 public interface EngineContext {
@@ -28,6 +29,11 @@ public interface EngineContext {
      * GroupListener#restore} before anything else. The node may query the group from this call on.
      */
     GroupListener attach(ShardDescriptor shard, ConsensusGroup group);
+
+    /** Asks the node to close a group and open it again, in the background and until that works. Does not block. */
+    default void reopen(UUID group) {
+        throw new UnsupportedOperationException("this node cannot reopen the group " + group);
+    }
 
     /**
      * As {@link #attach}, for an engine in which every replica takes writes. The engine calls {@link

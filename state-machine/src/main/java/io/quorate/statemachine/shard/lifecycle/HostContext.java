@@ -122,7 +122,7 @@ public final class HostContext implements EngineContext {
                 .orElseGet(() -> CompletableFuture.failedFuture(new GroupClosedException(group.toString())));
     }
 
-    /** Has a group opened again, in the background and until that works. */
+    @Override
     public void reopen(UUID group) {
         host.lives().wantReopened(group);
     }

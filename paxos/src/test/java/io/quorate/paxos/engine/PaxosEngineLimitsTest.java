@@ -1,0 +1,93 @@
+package io.quorate.paxos.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.paxos.engine.LinkedEngines.Node;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ConsensusEngine.Start;
+import io.quorate.wal.engine.ConsensusGroup.Status;
+import io.quorate.wal.io.SimulatedDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Overload, and races between the groups of one node. */
+@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class PaxosEngineLimitsTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Peer FIRST = LinkedEngines.peer(1);
+    private static final ShardDescriptor ALONE = LinkedEngines.shard("alone", List.of(FIRST));
+
+    @TempDir
+    Path root;
+
+    private LinkedEngines nodes;
+
+    @BeforeEach
+    void link() {
+        nodes = new LinkedEngines(root);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        nodes.close();
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5));
+    }
+
+    /** Opens a shard on the given nodes, and returns its leader. */
+    private static RecordingReplica open(ShardDescriptor shard, Node... members) throws IOException {
+        for (Node node : members) {
+            node.engine.open(shard, Start.BOOTSTRAP);
+        }
+        members[0].replica(shard).group.campaign();
+        return await().until(
+                        () -> Stream.of(members)
+                                .map(node -> node.replica(shard))
+                                .filter(replica -> replica.group.status() == Status.LEADER)
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    @Test
+    void aReplicaThatFindsTheLogOverloadedAsksToBeReopened() throws IOException {
+        SimulatedDisk disk = new SimulatedDisk();
+        Node node = nodes.start(FIRST, disk);
+        RecordingReplica busy = open(ALONE, node);
+        ShardDescriptor late = LinkedEngines.shard("late", List.of(FIRST, LinkedEngines.peer(2)));
+        node.engine.open(late, Start.BOOTSTRAP);
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        try {
+            nodes.passes = packet -> packet.items().isEmpty();
+            nodes.start(LinkedEngines.peer(2)).engine.open(late, Start.BOOTSTRAP);
+            disk.duringNextSync(gate::join);
+            long before = busy.group.progress().logged();
+            busy.append("a".repeat(1 << 20));
+            await().until(() -> busy.group.progress().logged() > before);
+            nodes.passes = packet -> true; // An election needs a promise, which congestion does not hold back.
+            await().until(() -> node.toReopen.contains(late.groupId()));
+        } finally {
+            gate.complete(null);
+        }
+        assertThat(node.replica(late).group.problem().orElseThrow()).contains("bytes behind");
+        assertThat(node.replica(late).logFailure).isNotDone();
+        node.engine.close(late.groupId());
+        node.engine.open(late, Start.JOIN);
+        await().until(() -> node.replica(late).group.leader().isPresent());
+    }
+}
