@@ -58,7 +58,7 @@ final class CheckpointCatchUp {
         engine.threads().downloads().execute(() -> {
             try {
                 arrived(verified(started.run(fetch.minIndex()), listener));
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) {
                 String failure = String.valueOf(e.getMessage());
                 if (!failure.equals(lastFailure)) {
                     log.info("[{}] cannot fetch a checkpoint from {}: {}", name, fetch.from(), failure);
@@ -75,7 +75,7 @@ final class CheckpointCatchUp {
         try {
             listener.verify(described.checkpoint());
             return described;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             delete(described.checkpoint().directory());
             throw e;
         }

@@ -60,7 +60,7 @@ final class CheckpointDownload {
             }
             DurableFiles.syncTree(directory);
             return new Described(new StateCheckpoint(offer.epoch(), offer.index(), directory), offer.prefix());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             DurableFiles.deleteTree(directory);
             throw e;
         } finally {

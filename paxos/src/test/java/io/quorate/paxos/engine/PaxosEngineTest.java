@@ -363,6 +363,24 @@ class PaxosEngineTest {
     }
 
     @Test
+    void aCheckpointIsFetchedAgainAfterItsVerificationRanOutOfMemory() throws IOException {
+        Node away = follower(bootstrap(SHARD));
+        nodes.stop(away);
+        append(SHARD, "a");
+        awaitEverywhere(SHARD, "a");
+        compactEverywhere(null);
+        Node back = nodes.start(away.peer);
+        back.attached = replica -> replica.verifying = () -> {
+            replica.verifying = () -> {};
+            throw new OutOfMemoryError("Java heap space");
+        };
+        back.engine.open(SHARD, Start.JOIN);
+        awaitEverywhere(SHARD, "a");
+        await().untilAsserted(
+                () -> assertThat(back.directory().resolve("incoming")).isEmptyDirectory());
+    }
+
+    @Test
     void aCloseDuringTheRestoreWaitsForItAndTheGroupOpensAgain() throws IOException {
         Node node = nodes.node(THREE.get(0));
         node.attached = replica -> replica.restoring = () -> {

@@ -29,6 +29,8 @@ final class RecordingReplica implements GroupListener {
     /** Runs at the beginning of a restore, and may block. */
     volatile Runnable restoring = () -> {};
 
+    volatile Runnable verifying = () -> {};
+
     volatile int installed;
     volatile boolean closed;
 
@@ -114,6 +116,11 @@ final class RecordingReplica implements GroupListener {
         }
         List<String> lines = Files.readAllLines(directory.resolve("state"));
         return Optional.of(new StateCheckpoint(Long.parseLong(lines.get(0)), Long.parseLong(lines.get(1)), directory));
+    }
+
+    @Override
+    public void verify(StateCheckpoint received) {
+        verifying.run();
     }
 
     @Override
