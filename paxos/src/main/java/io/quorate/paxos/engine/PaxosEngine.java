@@ -119,7 +119,10 @@ final class PaxosEngine implements ConsensusEngine {
         }
         PaxosGroup group = new PaxosGroup(shard, parts);
         GroupListener listener = node.attach(shard, group);
-        groups.put(id, group);
+        if (!register(id, group)) {
+            listener.close();
+            throw new IOException("cannot open shard " + shard.shard() + ": the Paxos engine is closed");
+        }
         try {
             group.open(listener, settings, start);
         } catch (IOException | RuntimeException | Error e) {
@@ -130,6 +133,14 @@ final class PaxosEngine implements ConsensusEngine {
             }
             throw e;
         }
+    }
+
+    /** Returns false if the engine has begun to close. Otherwise its close will find the group. */
+    private synchronized boolean register(UUID id, PaxosGroup group) {
+        if (!closed) {
+            groups.put(id, group);
+        }
+        return !closed;
     }
 
     /** Each busy group may fill its window, so a node that is set up for many shards, with small entries, gets small windows. */
@@ -166,7 +177,9 @@ final class PaxosEngine implements ConsensusEngine {
 
     @Override
     public void close() throws IOException {
-        closed = true;
+        synchronized (this) {
+            closed = true;
+        }
         CompletableFuture<?>[] closing =
                 groups.keySet().stream().map(this::beginClose).toArray(CompletableFuture<?>[]::new);
         try {

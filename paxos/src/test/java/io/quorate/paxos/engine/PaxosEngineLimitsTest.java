@@ -1,6 +1,8 @@
 package io.quorate.paxos.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.paxos.engine.LinkedEngines.Node;
 import io.quorate.topology.Peer;
@@ -89,5 +91,13 @@ class PaxosEngineLimitsTest {
         node.engine.close(late.groupId());
         node.engine.open(late, Start.JOIN);
         await().until(() -> node.replica(late).group.leader().isPresent());
+    }
+
+    @Test
+    void anOpenThatTheEnginesCloseOvertakesClosesItsListener() throws IOException {
+        Node node = nodes.start(FIRST);
+        node.attached = replica -> assertThatCode(() -> nodes.stop(node)).doesNotThrowAnyException();
+        assertThatThrownBy(() -> node.engine.open(ALONE, Start.BOOTSTRAP)).hasMessageContaining("engine is closed");
+        assertThat(node.replica(ALONE).closed).isTrue();
     }
 }
