@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 final class PaxosEngine implements ConsensusEngine {
+    /** The checkpoint requests of other nodes that may wait for the disk. A transfer has one at a time. */
+    static final int MAX_CALLS = 128;
+
     private static final Logger log = LoggerFactory.getLogger(PaxosEngine.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final long MAX_UNREAD_BYTES = 64 << 20;
@@ -52,6 +56,8 @@ final class PaxosEngine implements ConsensusEngine {
     private final Map<UUID, PaxosGroup> groups = new ConcurrentHashMap<>();
     /** The bytes of received messages that wait for an event loop. */
     private final AtomicLong unreadBytes = new AtomicLong();
+
+    private final Semaphore calls = new Semaphore(MAX_CALLS);
 
     private volatile boolean closed;
 
@@ -222,12 +228,18 @@ final class PaxosEngine implements ConsensusEngine {
         @Override
         public CompletableFuture<Bytes> answer(Bytes bytes) {
             CheckpointRequest request = CheckpointRequest.decode(bytes);
+            if (!calls.tryAcquire()) {
+                return CompletableFuture.failedFuture(new IOException(
+                        MAX_CALLS + " checkpoint requests are already waiting for the disk of " + node.self()));
+            }
             return CompletableFuture.supplyAsync(
                     () -> {
                         try {
                             return parts.checkpoints().answer(request);
                         } catch (IOException e) {
                             throw new CompletionException(e);
+                        } finally {
+                            calls.release();
                         }
                     },
                     parts.threads().workers());

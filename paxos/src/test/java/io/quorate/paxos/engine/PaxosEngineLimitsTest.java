@@ -4,18 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.paxos.engine.CheckpointRequest.Step;
 import io.quorate.paxos.engine.LinkedEngines.Node;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusEngine.Start;
 import io.quorate.wal.engine.ConsensusGroup.Status;
 import io.quorate.wal.io.SimulatedDisk;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -99,5 +102,21 @@ class PaxosEngineLimitsTest {
         node.attached = replica -> assertThatCode(() -> nodes.stop(node)).doesNotThrowAnyException();
         assertThatThrownBy(() -> node.engine.open(ALONE, Start.BOOTSTRAP)).hasMessageContaining("engine is closed");
         assertThat(node.replica(ALONE).closed).isTrue();
+    }
+
+    @Test
+    void checkpointRequestsAreRefusedWhileTooManyWaitForTheDisk() throws IOException {
+        Node node = nodes.start(FIRST);
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        open(ALONE, node).listing = gate::join;
+        Bytes begin = new CheckpointRequest(Step.BEGIN, ALONE.groupId(), 0, 0, 0).encode();
+        Supplier<CompletableFuture<Bytes>> call = () -> node.call(FIRST.address(), begin, TIMEOUT);
+        List<CompletableFuture<Bytes>> waiting =
+                Stream.generate(call).limit(PaxosEngine.MAX_CALLS).toList();
+        CompletableFuture<Bytes> excess = call.get();
+        gate.complete(null);
+        assertThatThrownBy(excess::join).hasMessageContaining("already waiting");
+        waiting.forEach(admitted -> assertThatThrownBy(admitted::join).hasMessageContaining("no checkpoint yet"));
+        assertThatThrownBy(call.get()::join).hasMessageContaining("no checkpoint yet");
     }
 }

@@ -30,6 +30,8 @@ final class RecordingReplica implements GroupListener {
     volatile Runnable restoring = () -> {};
 
     volatile Runnable verifying = () -> {};
+    /** Runs before the newest checkpoint is looked up, and may block. */
+    volatile Runnable listing = () -> {};
 
     volatile int installed;
     volatile boolean closed;
@@ -111,6 +113,7 @@ final class RecordingReplica implements GroupListener {
 
     @Override
     public Optional<StateCheckpoint> newestCheckpoint() throws IOException {
+        listing.run();
         if (!Files.exists(directory.resolve("state"))) {
             return Optional.empty();
         }
