@@ -41,6 +41,10 @@ record CheckpointOffer(long id, long epoch, Prefix prefix, List<Part> files) {
         return prefix.index();
     }
 
+    long sizeBytes() {
+        return files.stream().mapToLong(Part::sizeBytes).sum();
+    }
+
     Bytes encode() {
         Encoder out = new Encoder().u64(id).number(epoch);
         ValueCodec.writePrefix(out, prefix);

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -40,12 +41,19 @@ final class CheckpointSender {
 
     private final Path directory;
     private final Source source;
+    private final BiConsumer<UUID, CheckpointOffer> sending;
     private final Map<Long, Transfer> transfers = new ConcurrentHashMap<>();
 
-    /** @param directory for the links; what an earlier process left there is deleted */
-    CheckpointSender(Path directory, Source source) throws IOException {
+    /**
+     * Creates a sender without transfers.
+     *
+     * @param directory for the links; what an earlier process left there is deleted
+     * @param sending is told of each step of a group's transfer, because the receiver will need the log after the checkpoint
+     */
+    CheckpointSender(Path directory, Source source, BiConsumer<UUID, CheckpointOffer> sending) throws IOException {
         this.directory = directory;
         this.source = source;
+        this.sending = sending;
         DurableFiles.deleteTree(directory);
     }
 
@@ -81,6 +89,7 @@ final class CheckpointSender {
             }
             CheckpointOffer offer = new CheckpointOffer(id, checkpoint.epoch(), newest.prefix(), files);
             transfers.put(id, new Transfer(group, offer, System.nanoTime()));
+            sending.accept(group, offer);
             return offer;
         } catch (IOException | RuntimeException e) {
             DurableFiles.deleteTree(linksOf(id));
@@ -112,6 +121,7 @@ final class CheckpointSender {
         if (transfer == null) {
             throw new IOException("transfer " + request.transfer() + " is unknown or has expired");
         }
+        sending.accept(transfer.group(), transfer.offer());
         List<Part> files = transfer.offer().files();
         int number = request.file();
         long size = number < 0 || number >= files.size() ? 0 : files.get(number).sizeBytes();
@@ -131,15 +141,6 @@ final class CheckpointSender {
         if (transfers.remove(id) != null) {
             DurableFiles.deleteTree(linksOf(id));
         }
-    }
-
-    /** Returns the lowest index of a group's checkpoints that are being sent; the receiver will need the log after it. */
-    long oldestSent(UUID group) {
-        return transfers.values().stream()
-                .filter(transfer -> transfer.group().equals(group))
-                .mapToLong(transfer -> transfer.offer().index())
-                .min()
-                .orElse(Long.MAX_VALUE);
     }
 
     /** Ends the transfers whose receivers have gone silent. */

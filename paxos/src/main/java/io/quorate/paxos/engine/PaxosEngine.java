@@ -66,7 +66,7 @@ final class PaxosEngine implements ConsensusEngine {
         Path incoming = node.directory().resolve("incoming");
         DurableFiles.deleteTree(incoming);
         CheckpointSender checkpoints =
-                new CheckpointSender(node.directory().resolve("outgoing"), this::newestCheckpoint);
+                new CheckpointSender(node.directory().resolve("outgoing"), this::newestCheckpoint, this::sending);
         AcceptorLog acceptorLog = opener.open();
         acceptorLog.mended().forEach(what -> log.info("[{}] Paxos log: {}", node.self(), what));
         EngineThreads threads = new EngineThreads(node.self());
@@ -108,6 +108,13 @@ final class PaxosEngine implements ConsensusEngine {
             throw new IOException("the shard is not open on " + node.self());
         }
         return group.newestCheckpoint();
+    }
+
+    private void sending(UUID id, CheckpointOffer offer) {
+        PaxosGroup group = groups.get(id);
+        if (group != null && group.running().isPresent()) {
+            group.sending(offer);
+        }
     }
 
     @Override

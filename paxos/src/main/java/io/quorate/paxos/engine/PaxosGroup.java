@@ -278,6 +278,10 @@ final class PaxosGroup implements ConsensusGroup {
         return new Described(checkpoint, prefix);
     }
 
+    void sending(CheckpointOffer offer) {
+        listener.sending(offer.index(), offer.sizeBytes());
+    }
+
     @Override
     public CompletableFuture<Void> compact(Duration timeout) {
         ReplicaRunner open = running.orElse(null);
@@ -286,8 +290,7 @@ final class PaxosGroup implements ConsensusGroup {
         }
         return open.applyQueue()
                 .call(() -> listener.compactableUpTo(open.progress().slowest()))
-                .thenCompose(covered -> {
-                    long upTo = Math.min(covered, engine.checkpoints().oldestSent(id));
+                .thenCompose(upTo -> {
                     CompletableFuture<Void> trimmed = new CompletableFuture<>();
                     open.post(
                             (replica, now) -> {

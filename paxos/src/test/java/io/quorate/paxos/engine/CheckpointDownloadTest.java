@@ -15,6 +15,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -33,6 +34,7 @@ class CheckpointDownloadTest {
     Path root;
 
     private final byte[] large = new byte[2 * CheckpointSender.CHUNK_BYTES + 5];
+    private final List<CheckpointOffer> sent = new ArrayList<>();
     private CheckpointSender sender;
     private int calls;
 
@@ -44,7 +46,7 @@ class CheckpointDownloadTest {
         Files.write(checkpoint.resolve("sub/large"), large);
         Files.createFile(checkpoint.resolve("empty"));
         sender = new CheckpointSender(
-                root.resolve("out"), group -> new Described(new StateCheckpoint(3, 40, checkpoint), PREFIX));
+                root.resolve("out"), group -> new Described(new StateCheckpoint(3, 40, checkpoint), PREFIX), (group, offer) -> sent.add(offer));
     }
 
     private CheckpointDownload download(IntPredicate garbled) {
@@ -71,6 +73,7 @@ class CheckpointDownloadTest {
         assertThat(root.resolve("in/sub/large")).hasBinaryContent(large);
         assertThat(root.resolve("in/empty")).isEmptyFile();
         assertThat(download.receivedBytes()).isEqualTo(large.length);
+        assertThat(sent).as("the beginning, three chunks and a retry").hasSize(5);
         assertThat(root.resolve("out")).isEmptyDirectory();
     }
 
@@ -87,12 +90,11 @@ class CheckpointDownloadTest {
     }
 
     @Test
-    void anAbandonedTransferHoldsTheLogUntilItExpires() throws IOException {
+    void anAbandonedTransferKeepsItsLinksUntilItExpires() throws IOException {
         sender.answer(new CheckpointRequest(Step.BEGIN, GROUP, 0, 0, 0));
         sender.expire(System.nanoTime());
-        assertThat(sender.oldestSent(GROUP)).isEqualTo(40);
+        assertThat(root.resolve("out")).isNotEmptyDirectory();
         sender.expire(System.nanoTime() + TimeUnit.MINUTES.toNanos(2));
-        assertThat(sender.oldestSent(GROUP)).isEqualTo(Long.MAX_VALUE);
         assertThat(root.resolve("out")).isEmptyDirectory();
     }
 

@@ -178,6 +178,7 @@ class PaxosEngineTest {
         Node back = restart(away.peer, SHARD);
         awaitEverywhere(SHARD, "a", "b");
         assertThat(back.replica(SHARD).installed).isOne();
+        assertThat(nodes.all()).anyMatch(node -> node.replica(SHARD).sentIndex == compacted);
         nodes.stop(back);
         restart(away.peer, SHARD);
         append(SHARD, "c");

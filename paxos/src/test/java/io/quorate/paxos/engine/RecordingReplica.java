@@ -34,6 +34,7 @@ final class RecordingReplica implements GroupListener {
     volatile Runnable listing = () -> {};
 
     volatile int installed;
+    volatile long sentIndex = -1;
     volatile boolean closed;
 
     private final Path directory;
@@ -119,6 +120,11 @@ final class RecordingReplica implements GroupListener {
         }
         List<String> lines = Files.readAllLines(directory.resolve("state"));
         return Optional.of(new StateCheckpoint(Long.parseLong(lines.get(0)), Long.parseLong(lines.get(1)), directory));
+    }
+
+    @Override
+    public void sending(long checkpointIndex, long sizeBytes) {
+        sentIndex = checkpointIndex;
     }
 
     @Override

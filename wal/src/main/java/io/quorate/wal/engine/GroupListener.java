@@ -35,6 +35,14 @@ public interface GroupListener extends Closeable {
     Optional<StateCheckpoint> newestCheckpoint() throws IOException;
 
     /**
+     * Reports that a part of a checkpoint is being sent. For some minutes, {@link #compactableUpTo} then spares a bounded amount of the
+     * log after it, from which the receiver will catch up. Does not block.
+     *
+     * @param sizeBytes of all the checkpoint's files
+     */
+    default void sending(long index, long sizeBytes) {}
+
+    /**
      * Reads another member's checkpoint without installing it, which may take long. An engine calls this before it commits itself to
      * {@link #install}, so that damage on the sender's disk does not spread.
      *

@@ -199,6 +199,11 @@ public final class ReplicaDriver implements GroupListener {
     }
 
     @Override
+    public void sending(long index, long sizeBytes) {
+        state.checkpoints().sending(index, sizeBytes);
+    }
+
+    @Override
     public long compactableUpTo(long slowest) throws IOException {
         flush();
         state.checkpoints().reload();

@@ -131,6 +131,16 @@ class ReplicaDriverTest {
     }
 
     @Test
+    void theLogAfterASentCheckpointIsNotCompactable() throws IOException {
+        replica.apply(entry(0), false);
+        replica.checkpoint();
+        replica.sending(0, 1 << 20);
+        replica.apply(entry(1), false);
+        replica.checkpoint();
+        assertThat(replica.compactableUpTo(1)).isZero();
+    }
+
+    @Test
     void aRestartBeginsAtAnInstalledCheckpoint() throws IOException {
         assertThat(replica.install(received)).isTrue();
         assertThat(replica.apply(entry(3), false)).isTrue();
