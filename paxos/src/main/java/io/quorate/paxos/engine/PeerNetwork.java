@@ -14,11 +14,12 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,13 +38,38 @@ final class PeerNetwork {
         /** A message has arrived since the last tick. */
         private volatile boolean spoke;
 
+        /** How often the groups name each address. There are several while only some groups know that the peer has moved. */
+        private final NavigableMap<String, Integer> named = new TreeMap<>();
+
         private Ping lastPing;
-        private int groups;
+        /** When the address was chosen, or last seen to work. */
+        private long trustedAt;
+
         private long usedAt;
 
         private Link(String address, long now) {
             this.address = address;
             this.usedAt = now;
+        }
+
+        private void name(String added, long now) {
+            if (named.merge(added, 1, Integer::sum) == 1) {
+                address = added;
+                trustedAt = now;
+            }
+        }
+
+        private void unname(String removed, long now) {
+            usedAt = now;
+            named.computeIfPresent(removed, (key, count) -> count == 1 ? null : count - 1);
+            if (!named.isEmpty() && !named.containsKey(address)) {
+                rotate(now);
+            }
+        }
+
+        private void rotate(long now) {
+            address = Objects.requireNonNullElse(named.higherKey(address), named.firstKey());
+            trustedAt = now;
         }
     }
 
@@ -51,8 +77,11 @@ final class PeerNetwork {
     private final PeerTransport transport;
     private final EngineThreads threads;
     private final PeerLiveness liveness;
+    /** How long an unreachable peer is tried at one of several addresses. */
+    private final long addressTimeoutMillis;
+
     private final Map<PeerId, Link> links = new ConcurrentHashMap<>();
-    private final Map<Subscription, Set<PeerId>> subscriptions = new HashMap<>();
+    private final Map<Subscription, List<Peer>> subscriptions = new HashMap<>();
     /** A node knows only where it listens. It learns where others reach it from a configuration or a packet; null until then. */
     private volatile String ownAddress;
 
@@ -60,6 +89,7 @@ final class PeerNetwork {
         this.self = node.self();
         this.transport = node.transport();
         this.threads = threads;
+        this.addressTimeoutMillis = 2 * node.electionTimeout().toMillis();
         long start = ThreadLocalRandom.current().nextLong();
         this.liveness =
                 new PeerLiveness(threads.now(), start, node.electionTimeout().toMillis(), new PeerLiveness.Output() {
@@ -83,12 +113,12 @@ final class PeerNetwork {
             this.events = events;
         }
 
-        /** Replaces the peers that the group needs. Their addresses are known when this call returns. */
+        /** Replaces the peers that the group needs. An address of each is known when this call returns. */
         void watch(List<Peer> peers) {
             peers.stream().filter(peer -> peer.id().equals(self)).forEach(peer -> ownAddress = peer.address());
             List<Peer> others =
                     peers.stream().filter(peer -> !peer.id().equals(self)).toList();
-            others.forEach(peer -> link(peer.id(), peer.address()).address = peer.address());
+            others.forEach(peer -> link(peer.id(), peer.address()));
             threads.onTimer(() -> replaceWatched(this, others));
         }
 
@@ -108,32 +138,30 @@ final class PeerNetwork {
     Subscription subscribe(BiConsumer<PeerId, PeerEvent> events) {
         Subscription subscription = new Subscription(events);
         threads.onTimer(() -> {
-            subscriptions.put(subscription, new HashSet<>());
+            subscriptions.put(subscription, List.of());
             liveness.reachable().forEach(peer -> events.accept(peer, PeerEvent.REACHABLE));
         });
         return subscription;
     }
 
     private void replaceWatched(Subscription subscription, List<Peer> peers) {
-        Set<PeerId> before = subscriptions.get(subscription);
+        List<Peer> before = subscriptions.get(subscription);
         if (before == null) {
             return;
         }
-        Set<PeerId> after = new HashSet<>();
+        long now = threads.now();
         for (Peer peer : peers) {
-            if (after.add(peer.id())) {
-                link(peer.id(), peer.address()).groups++;
-                liveness.watch(peer.id());
+            link(peer.id(), peer.address()).name(peer.address(), now);
+            liveness.watch(peer.id());
+        }
+        for (Peer peer : before) {
+            Link link = links.get(peer.id());
+            link.unname(peer.address(), now);
+            if (link.named.isEmpty()) {
+                liveness.unwatch(peer.id());
             }
         }
-        for (PeerId peer : before) {
-            Link link = links.get(peer);
-            link.usedAt = threads.now();
-            if (--link.groups == 0) {
-                liveness.unwatch(peer);
-            }
-        }
-        subscriptions.put(subscription, after);
+        subscriptions.put(subscription, peers);
     }
 
     private Link link(PeerId peer, String address) {
@@ -202,8 +230,19 @@ final class PeerNetwork {
                 liveness.receive(now, peer, link.lastPing);
             }
             link.spoke = false;
+            if (link.named.size() > 1) {
+                chooseAddress(peer, link, now);
+            }
         });
         liveness.tick(now);
-        links.values().removeIf(link -> link.groups == 0 && now - link.usedAt > FORGET_MILLIS);
+        links.values().removeIf(link -> link.named.isEmpty() && now - link.usedAt > FORGET_MILLIS);
+    }
+
+    private void chooseAddress(PeerId peer, Link link, long now) {
+        if (liveness.reachable().contains(peer)) {
+            link.trustedAt = now;
+        } else if (now - link.trustedAt >= addressTimeoutMillis) {
+            link.rotate(now);
+        }
     }
 }

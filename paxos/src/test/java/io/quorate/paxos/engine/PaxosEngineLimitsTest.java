@@ -24,6 +24,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,5 +119,17 @@ class PaxosEngineLimitsTest {
         assertThatThrownBy(excess::join).hasMessageContaining("already waiting");
         waiting.forEach(admitted -> assertThatThrownBy(admitted::join).hasMessageContaining("no checkpoint yet"));
         assertThatThrownBy(call.get()::join).hasMessageContaining("no checkpoint yet");
+    }
+
+    @Test
+    @Tag("integration")
+    void aShardThatNamesAPeersOldAddressReachesItAtTheOneThatAnotherShardNames() throws IOException {
+        Peer old = LinkedEngines.peer(2);
+        Peer moved = new Peer(old.id(), "elsewhere:1", old.role());
+        Node first = nodes.start(FIRST);
+        Node second = nodes.start(moved);
+        open(LinkedEngines.shard("current", List.of(FIRST, moved)), first, second);
+        ShardDescriptor stale = LinkedEngines.shard("stale", List.of(FIRST, old));
+        assertThat(open(stale, first, second).append("a")).succeedsWithin(TIMEOUT);
     }
 }
