@@ -10,10 +10,13 @@ import java.util.random.RandomGenerator;
 
 /** What all parts of a replica share: its identity, the time of the current event, the reachable peers and the sink for actions. */
 final class Context {
+    private static final int SCARCE_FRACTION = 32;
+
     final PeerId self;
     final PaxosSettings settings;
     final RandomGenerator random;
     long now;
+    boolean memoryScarce;
 
     private final Consumer<Action> sink;
     private final Set<PeerId> reachable = new HashSet<>();
@@ -25,6 +28,11 @@ final class Context {
         this.random = random;
         this.sink = sink;
         reachable.add(self);
+    }
+
+    /** Returns the bound for chosen slots in memory, and for deliveries that are not applied. */
+    int cacheBytes() {
+        return memoryScarce ? Math.max(1, settings.windowBytes() / SCARCE_FRACTION) : settings.windowBytes();
     }
 
     void emit(Action action) {

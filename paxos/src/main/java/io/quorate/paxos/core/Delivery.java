@@ -46,6 +46,11 @@ final class Delivery {
         return whole;
     }
 
+    /** Returns the weight of the slots that are staged or not yet applied. */
+    long weight() {
+        return weight;
+    }
+
     boolean isHalted() {
         return halted;
     }
@@ -59,7 +64,7 @@ final class Delivery {
         if (halted || suspended) {
             return;
         }
-        while (!loading && next() <= log.stored() && weight < context.settings.windowBytes()) {
+        while (!loading && next() <= log.stored() && weight < context.cacheBytes()) {
             if (next() >= log.first()) {
                 CachedSlot slot = log.slot(next());
                 stage(slot.vote, slot.wholeOnDisk);

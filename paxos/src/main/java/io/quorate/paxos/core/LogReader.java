@@ -36,7 +36,9 @@ final class LogReader {
             return;
         }
         loads.put(++lastLoad, consumer);
-        context.emit(new Action.Load(lastLoad, from, Math.min(to, log.first() - 1), context.settings.messageBytes()));
+        int page = context.settings.messageBytes();
+        int maxBytes = context.memoryScarce ? Math.min(page, context.cacheBytes()) : page;
+        context.emit(new Action.Load(lastLoad, from, Math.min(to, log.first() - 1), maxBytes));
     }
 
     void loaded(long id, List<Vote> votes) {

@@ -247,6 +247,16 @@ public final class PaxosReplica {
         settle();
     }
 
+    /** While memory is scarce, the following events cache, load and deliver ahead only a small part of the window. */
+    public void setMemoryScarce(boolean scarce) {
+        context.memoryScarce = scarce;
+    }
+
+    /** Returns the weight of the entries that this replica keeps in memory. One that is both cached and not yet applied counts twice. */
+    public long heldBytes() {
+        return log.weightInMemory() + learner.delivery.weight();
+    }
+
     /** Returns the status, the leader and the members. */
     public View view() {
         return view;

@@ -96,6 +96,10 @@ final class SlotLog {
         return committedWeight;
     }
 
+    long weightInMemory() {
+        return weightInMemory;
+    }
+
     CachedSlot slot(long slot) {
         if (slot < first || slot > last) {
             throw context.bug("slot " + slot + " is not in memory, which holds " + first + " to " + last);
@@ -198,7 +202,7 @@ final class SlotLog {
     void evict(long unwanted) {
         while (first <= stored
                 && isDurable(first)
-                && (first <= unwanted || weightInMemory > context.settings.windowBytes())) {
+                && (first <= unwanted || weightInMemory > context.cacheBytes())) {
             dropFirst();
         }
         if (first > last && ring.length > context.settings.maxOpenSlots() + MIN_CAPACITY) {

@@ -19,7 +19,8 @@ record EngineParts(
         AcceptorLog log,
         CheckpointSender checkpoints,
         Set<Runnable> ticking,
-        Path incoming) {
+        Path incoming,
+        HeldMemory memory) {
     PeerId self() {
         return node.self();
     }

@@ -43,6 +43,7 @@ final class PaxosEngine implements ConsensusEngine {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final long MAX_UNREAD_BYTES = 64 << 20;
     private static final int ENTRIES_PER_WINDOW = 4;
+    private static final int HEAP_FRACTION = 8;
     private static final long HOUSEKEEPING_MILLIS = 10_000;
 
     /** Opens the acceptor log. */
@@ -61,7 +62,7 @@ final class PaxosEngine implements ConsensusEngine {
 
     private volatile boolean closed;
 
-    private PaxosEngine(EngineContext node, LogOpener opener) throws IOException {
+    private PaxosEngine(EngineContext node, LogOpener opener, long memoryBytes) throws IOException {
         this.node = node;
         Path incoming = node.directory().resolve("incoming");
         DurableFiles.deleteTree(incoming);
@@ -72,15 +73,16 @@ final class PaxosEngine implements ConsensusEngine {
         EngineThreads threads = new EngineThreads(node.self());
         PeerNetwork network = new PeerNetwork(node, threads);
         parts = new EngineParts(
-                node, threads, network, acceptorLog, checkpoints, ConcurrentHashMap.newKeySet(), incoming);
+                node, threads, network, acceptorLog, checkpoints, ConcurrentHashMap.newKeySet(), incoming, new HeldMemory(memoryBytes));
     }
 
     static PaxosEngine start(EngineContext node) throws IOException {
-        return start(node, () -> AcceptorLog.open(node.directory().resolve("log"), node.cluster(), node.self()));
+        return start(node, () -> AcceptorLog.open(node.directory().resolve("log"), node.cluster(), node.self()), Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
     }
 
-    static PaxosEngine start(EngineContext node, LogOpener opener) throws IOException {
-        PaxosEngine engine = new PaxosEngine(node, opener);
+    /** Starts an engine whose replicas shrink their windows while they together hold more than {@code memoryBytes}. */
+    static PaxosEngine start(EngineContext node, LogOpener opener, long memoryBytes) throws IOException {
+        PaxosEngine engine = new PaxosEngine(node, opener, memoryBytes);
         EngineThreads threads = engine.parts.threads();
         threads.every(PaxosSettings.of(node.electionTimeout().toMillis()).tickMillis(), engine::tick);
         threads.every(HOUSEKEEPING_MILLIS, () -> threads.workers().execute(engine::expireTransfers));

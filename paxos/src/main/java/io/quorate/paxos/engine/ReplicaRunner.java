@@ -57,12 +57,13 @@ final class ReplicaRunner {
     private final AtomicBoolean tickQueued = new AtomicBoolean();
     private final Runnable ticker = this::tick;
 
-    /** Null until {@link #start}. Only the loop uses this field and the next three. */
+    /** Null until {@link #start}. Only the loop uses this field and the next four. */
     private PaxosReplica replica;
 
     private GroupRecords disk;
     private PeerNetwork.Subscription peers;
     private boolean ticking;
+    private long heldBytes;
 
     private volatile View view;
     private volatile ReplicaProgress progress;
@@ -188,6 +189,7 @@ final class ReplicaRunner {
         }
         try {
             long now = engine.threads().now();
+            replica.setMemoryScarce(engine.memory().isScarce());
             event.run(replica, now);
             act();
             while (proposals.anyWaits() && !engine.log().isCongested() && proposals.placeNext(replica, now)) {
@@ -196,6 +198,7 @@ final class ReplicaRunner {
             if (requests.hasQuestions()) {
                 requests.answerQuestions(replica, false);
             }
+            setHeld(replica.heldBytes());
             problem = replica.problem();
             setTicking(!replica.isIdle() || proposals.anyWaits() || requests.hasQuestions());
         } catch (RuntimeException | Error e) {
@@ -284,6 +287,11 @@ final class ReplicaRunner {
         leadership.changed(next);
     }
 
+    private void setHeld(long bytes) {
+        engine.memory().changed(heldBytes, bytes);
+        heldBytes = bytes;
+    }
+
     private void setTicking(boolean wanted) {
         if (wanted && !ticking) {
             engine.ticking().add(ticker);
@@ -326,6 +334,7 @@ final class ReplicaRunner {
         stopped = Optional.of(why);
         actions.clear();
         setTicking(false);
+        setHeld(0);
         catchUp.discard();
         requests.abandon(why);
         proposals.failAfter(-1, RejectReason.UNAVAILABLE, why);

@@ -84,6 +84,21 @@ class ReplicationTest {
     }
 
     @Test
+    void aReplicaThatIsShortOfMemoryCachesLessAndStillServesASlowFollower() {
+        group.loses = envelope -> envelope.to().equals(third.id());
+        group.commit(numbers(20));
+        assertThat(first.replica.heldBytes()).isGreaterThan(group.settings.windowBytes() / 32);
+
+        group.nodes.forEach(node -> node.replica.setMemoryScarce(true));
+        first.replica.tick(group.now);
+        assertThat(first.replica.heldBytes()).isLessThanOrEqualTo(group.settings.windowBytes() / 32);
+
+        group.loses = envelope -> false;
+        group.runOut();
+        group.assertRunningNodesHave(numbers(20));
+    }
+
+    @Test
     void aFullWindowRefusesProposals() {
         for (String value : numbers(group.settings.maxOpenSlots())) {
             first.propose(value);

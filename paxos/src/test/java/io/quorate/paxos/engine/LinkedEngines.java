@@ -71,8 +71,12 @@ final class LinkedEngines implements AutoCloseable {
 
     /** Starts a node whose acceptor log is on a disk of the test's choice. */
     Node start(Peer peer, Directory disk) throws IOException {
+        return start(peer, disk, Long.MAX_VALUE);
+    }
+
+    Node start(Peer peer, Directory disk, long memoryBytes) throws IOException {
         Node node = new Node(peer);
-        node.engine = PaxosEngine.start(node, () -> AcceptorLog.open(disk, CLUSTER, peer.id(), SMALL_SEGMENTS));
+        node.engine = PaxosEngine.start(node, () -> AcceptorLog.open(disk, CLUSTER, peer.id(), SMALL_SEGMENTS), memoryBytes);
         running.put(peer.address(), node);
         return node;
     }

@@ -132,4 +132,28 @@ class PaxosEngineLimitsTest {
         ShardDescriptor stale = LinkedEngines.shard("stale", List.of(FIRST, old));
         assertThat(open(stale, first, second).append("a")).succeedsWithin(TIMEOUT);
     }
+
+    @Test
+    void aShardReplaysOneEntryAtATimeWhileAnotherHoldsTheNodesMemory() throws IOException {
+        Node node = nodes.start(FIRST, new SimulatedDisk(), 100_000);
+        String large = "a".repeat(140_000);
+        RecordingReplica writer = open(ALONE, node);
+        for (int i = 0; i < 5; i++) {
+            writer.append(large).join();
+        }
+        node.engine.close(ALONE.groupId());
+        RecordingReplica slow = open(LinkedEngines.shard("slow", List.of(FIRST)), node);
+        CompletableFuture<Void> applying = new CompletableFuture<>();
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        slow.applies = text -> applying.complete(null) && gate.join();
+        try {
+            slow.append(large);
+            applying.join();
+            RecordingReplica replayed = open(ALONE, node);
+            await().until(() -> replayed.texts.size() == 5);
+            assertThat(replayed.batched).as("only no-ops share the window").hasValueLessThanOrEqualTo(2);
+        } finally {
+            gate.complete(true);
+        }
+    }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /** The node's side of a group, with a list of texts as its state. A checkpoint is a file with the epoch, the index and the texts. */
@@ -35,6 +36,9 @@ final class RecordingReplica implements GroupListener {
 
     volatile int installed;
     volatile long sentIndex = -1;
+    /** How many entries were announced to follow another at once. */
+    final AtomicInteger batched = new AtomicInteger();
+
     volatile boolean closed;
 
     private final Path directory;
@@ -93,6 +97,7 @@ final class RecordingReplica implements GroupListener {
 
     @Override
     public boolean apply(ChosenEntry entry, boolean more) {
+        batched.addAndGet(more ? 1 : 0);
         String text = entry.payload().utf8();
         if (!text.isEmpty() && !applies.test(text)) {
             entry.proposal().ifPresent(proposal -> proposal.failed(RejectReason.UNAVAILABLE, "halted"));
