@@ -200,9 +200,7 @@ final class SlotLog {
 
     /** Frees the stored slots up to {@code unwanted}, and further ones while memory is over the window. */
     void evict(long unwanted) {
-        while (first <= stored
-                && isDurable(first)
-                && (first <= unwanted || weightInMemory > context.cacheBytes())) {
+        while (first <= stored && isDurable(first) && (first <= unwanted || weightInMemory > context.cacheBytes())) {
             dropFirst();
         }
         if (first > last && ring.length > context.settings.maxOpenSlots() + MIN_CAPACITY) {

@@ -73,11 +73,21 @@ final class PaxosEngine implements ConsensusEngine {
         EngineThreads threads = new EngineThreads(node.self());
         PeerNetwork network = new PeerNetwork(node, threads);
         parts = new EngineParts(
-                node, threads, network, acceptorLog, checkpoints, ConcurrentHashMap.newKeySet(), incoming, new HeldMemory(memoryBytes));
+                node,
+                threads,
+                network,
+                acceptorLog,
+                checkpoints,
+                ConcurrentHashMap.newKeySet(),
+                incoming,
+                new HeldMemory(memoryBytes));
     }
 
     static PaxosEngine start(EngineContext node) throws IOException {
-        return start(node, () -> AcceptorLog.open(node.directory().resolve("log"), node.cluster(), node.self()), Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
+        return start(
+                node,
+                () -> AcceptorLog.open(node.directory().resolve("log"), node.cluster(), node.self()),
+                Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
     }
 
     /** Starts an engine whose replicas shrink their windows while they together hold more than {@code memoryBytes}. */

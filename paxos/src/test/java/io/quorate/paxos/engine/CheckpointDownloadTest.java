@@ -46,7 +46,9 @@ class CheckpointDownloadTest {
         Files.write(checkpoint.resolve("sub/large"), large);
         Files.createFile(checkpoint.resolve("empty"));
         sender = new CheckpointSender(
-                root.resolve("out"), group -> new Described(new StateCheckpoint(3, 40, checkpoint), PREFIX), (group, offer) -> sent.add(offer));
+                root.resolve("out"),
+                group -> new Described(new StateCheckpoint(3, 40, checkpoint), PREFIX),
+                (group, offer) -> sent.add(offer));
     }
 
     private CheckpointDownload download(IntPredicate garbled) {

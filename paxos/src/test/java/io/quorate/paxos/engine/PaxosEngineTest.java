@@ -378,7 +378,7 @@ class PaxosEngineTest {
         back.engine.open(SHARD, Start.JOIN);
         awaitEverywhere(SHARD, "a");
         await().untilAsserted(
-                () -> assertThat(back.directory().resolve("incoming")).isEmptyDirectory());
+                        () -> assertThat(back.directory().resolve("incoming")).isEmptyDirectory());
     }
 
     @Test
