@@ -106,8 +106,7 @@ class CheckpointTransferTest {
                     : "from " + n1.identity().peer();
             String problem = await().atMost(Nodes.PATIENCE)
                     .ignoreException(NoSuchElementException.class)
-                    .until(() -> replica(active).status().health(), Optional::isPresent)
-                    .orElseThrow();
+                    .until(() -> replica(active).status().health().orElse(""), text -> text.contains("transfer"));
             assertThat(problem).contains("checkpoint transfer " + other, file.getFileName() + "");
 
             Files.move(aside, file);
