@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import java.util.UUID;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.service.ConnectionProblem;
@@ -60,7 +61,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
         this.channel = channel;
         this.liveness = new Liveness(loop.config().connectTimeout().toNanos(), now);
         this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
-        gathered.add(new ClientRequest.Hello(1, loop.binding().cluster()));
+        gathered.add(new ClientRequest.Hello(ClientRequest.Hello.MULTI_MASTER, loop.binding().cluster()));
     }
 
     void start() {
@@ -157,13 +158,14 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
     }
 
     void ask(ShardHandle shard, List<Query> queries, long now) {
+        boolean multiMaster = boundLife(shard).isPresent();
         int from = 0;
         while (from < queries.size()) {
             Query first = queries.get(from);
             int timeoutMillis = Timeouts.remainingMillis(first.deadlineNanos() - now);
             int to = from + 1;
             while (to < queries.size()
-                    && queries.get(to).consistency().equals(first.consistency())
+                    && queries.get(to).consistency(multiMaster).equals(first.consistency(multiMaster))
                     && Timeouts.remainingMillis(queries.get(to).deadlineNanos() - now) == timeoutMillis) {
                 to++;
             }
@@ -173,16 +175,22 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
         loop.counters().queriesSent.add(queries.size());
     }
 
+    /** The generation that queries name: that of a multi-master shard, unless the node is too old to serve one. */
+    private Optional<UUID> boundLife(ShardHandle shard) {
+        return shard.multiMasterLife().filter(life -> welcome.orElseThrow().protocol() >= ClientRequest.Hello.MULTI_MASTER);
+    }
+
     private void askGroup(ShardHandle shard, List<Query> queries, int timeoutMillis) {
+        Optional<UUID> life = boundLife(shard);
         long before = inFlight.bytes();
         long id = inFlight.addQueries(shard, queries);
         gather(
                 new ClientRequest.QueryGroup(
                         id,
                         shard.id(),
-                        queries.get(0).consistency(),
+                        queries.get(0).consistency(life.isPresent()),
                         timeoutMillis,
-                        queries.stream().map(Query::bytes).toList()),
+                        queries.stream().map(Query::bytes).toList(), life),
                 queries.size(),
                 inFlight.bytes() - before);
     }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import java.util.Optional;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -11,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 final class PendingAppend extends Append {
     private final CompletableFuture<AppendOutcome> future = new CompletableFuture<>();
 
-    PendingAppend(Bytes command, WriteConcern concern, long deadlineNanos) {
+    PendingAppend(Bytes command, Optional<WriteConcern> concern, long deadlineNanos) {
         super(EntryKind.USER, command, concern, deadlineNanos);
     }
 

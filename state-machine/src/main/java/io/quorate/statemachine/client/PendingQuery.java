@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import java.util.Optional;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.ReadAnswer;
 import io.quorate.statemachine.host.QueryResult;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 final class PendingQuery extends Query {
     private final CompletableFuture<QueryResult> future = new CompletableFuture<>();
 
-    PendingQuery(Bytes bytes, ReadConsistency consistency, ReadPreference preference, long deadlineNanos) {
+    PendingQuery(Bytes bytes, Optional<ReadConsistency> consistency, ReadPreference preference, long deadlineNanos) {
         super(bytes, consistency, preference, deadlineNanos);
     }
 

@@ -26,6 +26,10 @@ import java.util.concurrent.ExecutionException;
  * <p>Appends of one thread are logged in the order in which it made them, as long as none is refused and sent again; an
  * {@link OrderedWriter} keeps the order then too.
  *
+ * <p>A multi-master shard has neither a leader nor sessions. The client uses the first of its seeds that serves the shard, which counts
+ * as the {@link ReadPreference#PRIMARY}, and moves to another replica when that one fails. An append that may have reached a replica is
+ * never sent again, and ends as {@code Indeterminate} if the answer is lost.
+ *
  * <p>Futures are completed by the client's thread: what depends on them must not block there; use the {@code Async} variants for
  * what does.
  */
@@ -35,9 +39,14 @@ public interface ShardClient {
     /** The client's timeout where a call is given none. */
     Duration defaultTimeout();
 
-    /** Appends with concern MAJORITY and the client's default timeout. */
+    /** Appends with the shard's default concern and the client's default timeout. */
     default CompletableFuture<AppendOutcome> append(Bytes command) {
-        return append(command, WriteConcern.MAJORITY, defaultTimeout());
+        return append(command, defaultTimeout());
+    }
+
+    /** Appends with the shard's default concern: MAJORITY, or ONE if the shard is multi-master. */
+    default CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
+        return append(command, WriteConcern.MAJORITY, timeout);
     }
 
     /**
@@ -49,9 +58,9 @@ public interface ShardClient {
      */
     CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout);
 
-    /** Appends with concern MAJORITY and the client's default timeout, and waits for the outcome. */
+    /** Appends with the shard's default concern and the client's default timeout, and waits for the outcome. */
     default AppendOutcome appendAndWait(Bytes command) {
-        return appendAndWait(command, WriteConcern.MAJORITY, defaultTimeout());
+        return outcome(append(command));
     }
 
     /**
@@ -61,14 +70,28 @@ public interface ShardClient {
      * @throws IllegalStateException on the client's own thread, which would wait for itself
      */
     default AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
+        return outcome(append(command, concern, timeout));
+    }
+
+    private static AppendOutcome outcome(CompletableFuture<AppendOutcome> append) {
         try {
-            return append(command, concern, timeout).get();
+            return append.get();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return new Indeterminate("the caller was interrupted while it waited");
         } catch (ExecutionException bug) {
             throw new IllegalStateException("append failed other than by an outcome", bug);
         }
+    }
+
+    /** Reads with the shard's default consistency: LINEARIZABLE, or EVENTUAL if the shard is multi-master. */
+    default CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
+        return query(query, ReadConsistency.LINEARIZABLE, preference, timeout);
+    }
+
+    /** As {@link #query(Bytes, ReadPreference, Duration)}, and waits for the answer. */
+    default QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
+        return result(query(query, preference, timeout));
     }
 
     /** Reads with the client's default timeout. */
@@ -106,8 +129,12 @@ public interface ShardClient {
     /** As {@link #queryAndWait(Bytes, ReadConsistency, ReadPreference)}, with a timeout from 1 ms to 24 days. */
     default QueryResult queryAndWait(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
+        return result(query(query, consistency, preference, timeout));
+    }
+
+    private static QueryResult result(CompletableFuture<QueryResult> query) {
         try {
-            return query(query, consistency, preference, timeout).get();
+            return query.get();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new ReadUnavailableException(RejectReason.UNAVAILABLE, "the caller was interrupted while it waited");

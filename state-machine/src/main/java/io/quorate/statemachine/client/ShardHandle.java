@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import java.util.UUID;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.ShardAction;
@@ -66,7 +67,16 @@ final class ShardHandle implements ShardClient {
     }
 
     @Override
+    public CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
+        return submit(command, Optional.empty(), timeout);
+    }
+
+    @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
+        return submit(command, Optional.of(concern), timeout);
+    }
+
+    private CompletableFuture<AppendOutcome> submit(Bytes command, Optional<WriteConcern> concern, Duration timeout) {
         long deadlineNanos =
                 System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
         int bytes = LogRecord.HEADER_BYTES + command.length();
@@ -123,14 +133,30 @@ final class ShardHandle implements ShardClient {
     }
 
     @Override
+    public AppendOutcome appendAndWait(Bytes command) {
+        loop.mayWait();
+        return ShardClient.super.appendAndWait(command);
+    }
+
+    @Override
     public AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
         loop.mayWait();
         return ShardClient.super.appendAndWait(command, concern, timeout);
     }
 
     @Override
+    public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
+        return ask(query, Optional.empty(), preference, timeout);
+    }
+
+    @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
+        return ask(query, Optional.of(consistency), preference, timeout);
+    }
+
+    private CompletableFuture<QueryResult> ask(
+            Bytes query, Optional<ReadConsistency> consistency, ReadPreference preference, Duration timeout) {
         long deadlineNanos =
                 System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
         Optional<Rejected> refusal = admit(query.length(), LogRecord.MAX_BYTES, deadlineNanos);
@@ -160,7 +186,17 @@ final class ShardHandle implements ShardClient {
         return ShardClient.super.queryAndWait(query, consistency, preference, timeout);
     }
 
+    @Override
+    public QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
+        loop.mayWait();
+        return ShardClient.super.queryAndWait(query, preference, timeout);
+    }
+
     // From here on: the client's thread.
+
+    Optional<UUID> multiMasterLife() {
+        return core.multiMasterLife();
+    }
 
     private void takeAppends() {
         loop.turn(() -> {

@@ -46,11 +46,20 @@ record RoutedShard(Router router, Bytes key) implements ShardClient {
     }
 
     @Override
+    public CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
+        return route(command, timeout, (shard, left) -> shard.append(command, left));
+    }
+
+    @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
+        return route(command, timeout, (shard, left) -> shard.append(command, concern, left));
+    }
+
+    private CompletableFuture<AppendOutcome> route(Bytes command, Duration timeout, Request.Send<AppendOutcome> send) {
         return begin(new Request<>(
                         command.length(),
                         System.nanoTime() + timeout.toNanos(),
-                        (shard, left) -> shard.append(command, concern, left),
+send,
                         outcome -> outcome instanceof Rejected rejected
                                 ? Optional.of(rejected.reason())
                                 : Optional.empty()))
@@ -60,6 +69,12 @@ record RoutedShard(Router router, Bytes key) implements ShardClient {
                                     () -> new IllegalStateException("append failed other than by an outcome", failure));
                     return new Rejected(nowhere.reason(), nowhere.getMessage());
                 });
+    }
+
+    @Override
+    public AppendOutcome appendAndWait(Bytes command) {
+        router.client().requireMayWait();
+        return ShardClient.super.appendAndWait(command);
     }
 
     @Override
@@ -76,6 +91,21 @@ record RoutedShard(Router router, Bytes key) implements ShardClient {
                 System.nanoTime() + timeout.toNanos(),
                 (shard, left) -> shard.query(query, consistency, preference, left),
                 answer -> Optional.empty()));
+    }
+
+    @Override
+    public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
+        return begin(new Request<>(
+                query.length(),
+                System.nanoTime() + timeout.toNanos(),
+                (shard, left) -> shard.query(query, preference, left),
+                answer -> Optional.empty()));
+    }
+
+    @Override
+    public QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
+        router.client().requireMayWait();
+        return ShardClient.super.queryAndWait(query, preference, timeout);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.wal.log.Ordering;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
@@ -33,13 +34,15 @@ import org.slf4j.LoggerFactory;
 /** Gives the requests of one stream to the shards; every request is answered exactly once. Called by one thread at a time. */
 final class RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
-    private static final int PROTOCOL = 1;
+    private static final int PROTOCOL = Hello.MULTI_MASTER;
 
     private final ServedShards served;
     private final ResultRoom results;
     private final Consumer<Answer> answers;
     /** Why nothing of this stream can be served; empty if it can. */
     private Optional<String> wrongCluster = Optional.empty();
+
+    private boolean knowsMultiMaster;
 
     RequestHandler(ServedShards served, ResultRoom results, Consumer<Answer> answers) {
         this.served = served;
@@ -96,6 +99,7 @@ final class RequestHandler {
                 .filter(wanted -> !wanted.equals(identity.cluster()))
                 .map(wanted -> "node " + identity.self().node() + " belongs to cluster " + identity.cluster()
                         + ", the request is for cluster " + wanted);
+        knowsMultiMaster = hello.protocol() >= Hello.MULTI_MASTER;
         StreamLimits limits = served.limits();
         ready(
                 0,
@@ -123,14 +127,21 @@ final class RequestHandler {
             return new Location(locate.id(), Optional.empty(), Optional.empty(), Optional.empty(), 0, Lsn.ZERO, others);
         }
         LogStatus now = shard.get().status();
+        // An older client would search for a leader until its deadline. Once it sends its request here, the refusal tells it why.
+        boolean tooOld = isTooOldFor(shard.get());
         return new Location(
                 locate.id(),
                 Optional.of(now.self()),
                 Optional.of(shard.get().descriptor().groupId()),
-                now.leader(),
+                tooOld ? Optional.of(now.self()) : now.leader(),
                 now.epoch(),
                 now.applied(),
-                now.peers());
+                now.peers(),
+                tooOld ? Ordering.TOTAL : shard.get().ordering());
+    }
+
+    private boolean isTooOldFor(HostedShard shard) {
+        return !knowsMultiMaster && shard.ordering() == Ordering.PER_ORIGIN;
     }
 
     /** The shard that is meant, or why it cannot be served. */
@@ -154,6 +165,12 @@ final class RequestHandler {
                     RejectReason.UNKNOWN_SHARD,
                     "shard " + id + " is another one by now: it was removed and created anew, with group " + present
                             + "; the request is for group " + life.get());
+        }
+        if (isTooOldFor(shard.get())) {
+            return new Target(
+                    Optional.empty(),
+                    RejectReason.INVALID,
+                    "shard " + id + " is multi-master, which this client does not support; upgrade the client");
         }
         return new Target(shard, RejectReason.UNAVAILABLE, "");
     }
@@ -196,7 +213,7 @@ final class RequestHandler {
     }
 
     private void handleQueries(QueryGroup group) {
-        Target target = find(group.shard(), Optional.empty());
+        Target target = find(group.shard(), group.life());
         Duration timeout = Duration.ofMillis(group.timeoutMillis());
         long id = group.firstId();
         for (Bytes query : group.queries()) {

@@ -23,6 +23,9 @@ public sealed interface ClientRequest {
      * @param cluster cluster that it means; empty to take any
      */
     record Hello(int protocol, Optional<ClusterId> cluster) implements ClientRequest {
+        /** The first version that knows multi-master shards. Its new frames are sent only about such shards. */
+        public static final int MULTI_MASTER = 2;
+
         public Hello {
             if (protocol < 1 || protocol > 0xffff) {
                 throw new IllegalArgumentException("protocol " + protocol + " is not within 1 to 65535");
@@ -63,13 +66,21 @@ public sealed interface ClientRequest {
      * @param firstId id of the first query; the others follow
      * @param timeoutMillis from arrival, above zero
      * @param queries at least one
+     * @param life the generation of the multi-master shard that is meant; empty for any shard. The client chose the consistency for
+     *     that shard, so a later shard of the same name must not answer
      */
-    record QueryGroup(long firstId, ShardId shard, ReadConsistency consistency, int timeoutMillis, List<Bytes> queries)
+    record QueryGroup(long firstId, ShardId shard, ReadConsistency consistency, int timeoutMillis, List<Bytes> queries, Optional<UUID> life)
             implements ClientRequest {
+        /** Queries to whichever shard has the name. */
+        public QueryGroup(long firstId, ShardId shard, ReadConsistency consistency, int timeoutMillis, List<Bytes> queries) {
+            this(firstId, shard, consistency, timeoutMillis, queries, Optional.empty());
+        }
+
         public QueryGroup {
             checkGroup(firstId, timeoutMillis, queries.size());
             Objects.requireNonNull(shard, "shard");
             Objects.requireNonNull(consistency, "consistency");
+            Objects.requireNonNull(life, "life");
             queries = List.copyOf(queries);
         }
     }

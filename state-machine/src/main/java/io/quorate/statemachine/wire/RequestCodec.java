@@ -28,6 +28,7 @@ import java.util.UUID;
  * appends  u64 first id, text shard, 16 life (nil for any), u8 concern, u32 n, u32 timeout ms, u32 records, u32 bytes of records
  * queries  u64 first id, text shard, u8 consistency, u64 nanoseconds or LSN, u32 timeout ms, u32 queries,
  *          then u32 length and bytes each
+ * bound    16 life, then as queries (protocol 2)
  * locate   u64 id, text shard
  * ping     u64 id
  * text     u16 length, UTF-8
@@ -43,6 +44,7 @@ public final class RequestCodec {
     private static final int QUERIES = 3;
     private static final int LOCATE = 4;
     private static final int PING = 5;
+    private static final int BOUND_QUERIES = 6;
 
     private static final int ONE = 0;
     private static final int MAJORITY = 1;
@@ -98,7 +100,9 @@ public final class RequestCodec {
     }
 
     private static void encodeQueries(QueryGroup group, FrameWriter out) {
-        out.u8(QUERIES).i64(group.firstId()).text(group.shard().value());
+        out.u8(group.life().isPresent() ? BOUND_QUERIES : QUERIES);
+        group.life().ifPresent(out::uuid);
+        out.i64(group.firstId()).text(group.shard().value());
         encodeConsistency(group.consistency(), out);
         out.i32(group.timeoutMillis()).i32(group.queries().size());
         for (Bytes query : group.queries()) {
@@ -163,7 +167,9 @@ public final class RequestCodec {
             case APPENDS:
                 return decodeAppends(in, records);
             case QUERIES:
-                return decodeQueries(in);
+                return decodeQueries(in, Optional.empty());
+            case BOUND_QUERIES:
+                return decodeQueries(in, Optional.of(in.uuid()));
             case LOCATE:
                 return new Locate(in.i64(), new ShardId(in.text()));
             case PING:
@@ -193,7 +199,7 @@ public final class RequestCodec {
         return new AppendGroup(firstId, shard, life, concern, timeoutMillis, records.next(count, in.i32()));
     }
 
-    private static QueryGroup decodeQueries(FrameReader in) {
+    private static QueryGroup decodeQueries(FrameReader in, Optional<UUID> life) {
         long firstId = in.i64();
         ShardId shard = new ShardId(in.text());
         ReadConsistency consistency = decodeConsistency(in);
@@ -206,7 +212,7 @@ public final class RequestCodec {
         for (int i = 0; i < count; i++) {
             queries.add(in.bytes());
         }
-        return new QueryGroup(firstId, shard, consistency, timeoutMillis, queries);
+        return new QueryGroup(firstId, shard, consistency, timeoutMillis, queries, life);
     }
 
     private static WriteConcern decodeConcern(FrameReader in) {

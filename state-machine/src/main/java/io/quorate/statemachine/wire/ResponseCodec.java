@@ -1,5 +1,6 @@
 package io.quorate.statemachine.wire;
 
+import io.quorate.wal.log.Ordering;
 import io.quorate.statemachine.wire.ServerResponse.CommittedRun;
 import io.quorate.statemachine.wire.ServerResponse.CommittedShort;
 import io.quorate.statemachine.wire.ServerResponse.DurableRun;
@@ -39,6 +40,7 @@ import java.util.UUID;
  * results        u64 first id, u64 LSN applied, u32 count, then u32 length and bytes each
  * location       u64 id, text self (empty for none), [16 life,] text leader (empty for none), u64 epoch, u64 LSN applied, u16 peers, then text id,
  *                text address, u8 role each
+ * multi-master   as location (protocol 2)
  * pong           u64 id
  * </pre>
  */
@@ -52,6 +54,7 @@ public final class ResponseCodec {
     private static final int RESULTS = 7;
     private static final int LOCATION = 8;
     private static final int PONG = 9;
+    private static final int MULTI_MASTER = 10;
 
     private static final Role[] ROLES = {Role.VOTER, Role.WITNESS, Role.OBSERVER};
 
@@ -115,7 +118,7 @@ public final class ResponseCodec {
     }
 
     private static void encodeLocation(Location location, FrameWriter out) {
-        out.u8(LOCATION).i64(location.id());
+        out.u8(location.ordering() == Ordering.TOTAL ? LOCATION : MULTI_MASTER).i64(location.id());
         out.text(location.self().map(PeerId::toString).orElse(""));
         location.life().ifPresent(out::uuid);
         out.text(location.leader().map(PeerId::toString).orElse(""));
@@ -167,7 +170,9 @@ public final class ResponseCodec {
             case SHORT:
                 return new CommittedShort(in.i64(), new Lsn(in.i64()), decodeResult(in), decodeMissing(in));
             case LOCATION:
-                return decodeLocation(in);
+                return decodeLocation(in, Ordering.TOTAL);
+            case MULTI_MASTER:
+                return decodeLocation(in, Ordering.PER_ORIGIN);
             case PONG:
                 return new Pong(in.i64());
             case WELCOME:
@@ -206,11 +211,11 @@ public final class ResponseCodec {
         return new ResultRun(firstId, applied, values);
     }
 
-    private static Location decodeLocation(FrameReader in) {
+    private static Location decodeLocation(FrameReader in, Ordering ordering) {
         long id = in.i64();
         Optional<PeerId> self = decodePeerId(in);
         Optional<UUID> life = self.isPresent() ? Optional.of(in.uuid()) : Optional.empty();
-        return new Location(id, self, life, decodePeerId(in), in.i64(), new Lsn(in.i64()), decodePeers(in));
+        return new Location(id, self, life, decodePeerId(in), in.i64(), new Lsn(in.i64()), decodePeers(in), ordering);
     }
 
     private static Optional<LeaderHint> decodeHint(FrameReader in) {

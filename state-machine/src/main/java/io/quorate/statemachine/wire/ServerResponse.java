@@ -1,5 +1,6 @@
 package io.quorate.statemachine.wire;
 
+import io.quorate.wal.log.Ordering;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -104,6 +105,7 @@ public sealed interface ServerResponse {
      * @param epoch its term or ballot
      * @param applied LSN applied there
      * @param peers members of the shard that it knows of; if it does not serve the shard, peers that may
+     * @param ordering {@code PER_ORIGIN} if it serves a multi-master shard, which has no leader
      */
     record Location(
             long id,
@@ -112,12 +114,21 @@ public sealed interface ServerResponse {
             Optional<PeerId> leader,
             long epoch,
             Lsn applied,
-            List<Peer> peers)
+            List<Peer> peers,
+            Ordering ordering)
             implements ServerResponse {
+        /** An answer about a shard that has a leader, or from a node that does not serve the shard. */
+        public Location(long id, Optional<PeerId> self, Optional<UUID> life, Optional<PeerId> leader, long epoch, Lsn applied, List<Peer> peers) {
+            this(id, self, life, leader, epoch, applied, peers, Ordering.TOTAL);
+        }
+
         public Location {
             checkRun(id, 1);
             if (self.isPresent() != life.isPresent()) {
                 throw new IllegalArgumentException("location by " + self + " of the life " + life);
+            }
+            if (Objects.requireNonNull(ordering, "ordering") == Ordering.PER_ORIGIN && self.isEmpty()) {
+                throw new IllegalArgumentException("location of a multi-master shard by a node that does not serve it");
             }
             Objects.requireNonNull(leader, "leader");
             Objects.requireNonNull(applied, "applied");

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.wire;
 
+import io.quorate.wal.log.Ordering;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
@@ -142,7 +143,7 @@ public final class WireArbitraries extends DomainContextBase {
                                 shard(),
                                 consistency(),
                                 timeout,
-                                bytes().list().ofMinSize(1).ofMaxSize(8))
+                                bytes().list().ofMinSize(1).ofMaxSize(8), life().optional())
                         .as(ClientRequest.QueryGroup::new),
                 Combinators.combine(id(), shard()).as(ClientRequest.Locate::new),
                 id().map(ClientRequest.Ping::new));
@@ -187,7 +188,8 @@ public final class WireArbitraries extends DomainContextBase {
                                 leader,
                                 epoch,
                                 applied,
-                                peers)),
+                                peers,
+                                self.isPresent() && leader.isEmpty() ? Ordering.PER_ORIGIN : Ordering.TOTAL)),
                 id().map(ServerResponse.Pong::new));
     }
 

@@ -22,7 +22,9 @@ import java.util.UUID;
 public class Append {
     private final EntryKind kind;
     private final Bytes command;
-    private final WriteConcern concern;
+    /** Empty for the shard's default. */
+    private final Optional<WriteConcern> concern;
+
     private final long deadlineNanos;
 
     /** Its place among all appends of the writer. */
@@ -36,6 +38,9 @@ public class Append {
     private UUID life;
 
     private long sequence;
+    /** Whether it was encoded for a multi-master shard. */
+    private boolean sessionless;
+
     private int openAttempts;
     /** Where the latest attempt went; empty before the first. */
     private String sentTo = "";
@@ -52,6 +57,11 @@ public class Append {
 
     /** @param deadlineNanos on the clock that the core is stepped by */
     public Append(EntryKind kind, Bytes command, WriteConcern concern, long deadlineNanos) {
+        this(kind, command, Optional.of(concern), deadlineNanos);
+    }
+
+    /** @param concern empty for the shard's default: MAJORITY, or ONE if the shard is multi-master */
+    public Append(EntryKind kind, Bytes command, Optional<WriteConcern> concern, long deadlineNanos) {
         this.kind = Objects.requireNonNull(kind, "kind");
         this.command = Objects.requireNonNull(command, "command");
         this.concern = Objects.requireNonNull(concern, "concern");
@@ -63,7 +73,7 @@ public class Append {
     }
 
     public final WriteConcern concern() {
-        return concern;
+        return concern.orElse(sessionless ? WriteConcern.ONE : WriteConcern.MAJORITY);
     }
 
     public final long deadlineNanos() {
@@ -118,7 +128,13 @@ public class Append {
         life = newLife;
         session = newSession;
         sequence = newSequence;
-        record = LogRecord.of(kind, writer, newSequence, lowWater, command);
+        sessionless = kind == EntryKind.USER && writer.equals(WriterId.NONE);
+        record = sessionless ? LogRecord.sessionless(kind, command) : LogRecord.of(kind, writer, newSequence, lowWater, command);
+    }
+
+    /** Whether the shard recognises a second attempt, so that one may follow an attempt whose outcome is unknown. */
+    final boolean isRepeatable() {
+        return !sessionless;
     }
 
     /** Takes it out of its session; legal only for what was certainly not applied in it. */

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client.core;
 
+import io.quorate.wal.log.Ordering;
 import io.quorate.statemachine.wire.LeaderHint;
 import io.quorate.statemachine.wire.ServerResponse.Location;
 import io.quorate.topology.Peer;
@@ -20,6 +21,8 @@ import java.util.random.RandomGenerator;
  * Finds and follows the leader of one shard. Only a node that says "I lead" becomes the leader here; what others say about it
  * only tells whom to ask. A leader that fails to answer is doubted: all nodes are asked meanwhile, and one that leads in a higher
  * epoch takes over.
+ *
+ * <p>A multi-master shard has no leader. There, the replica that {@link ReplicaPick} chooses takes the leader's place.
  */
 final class LeaderSearch {
     private enum Standing {
@@ -62,6 +65,10 @@ final class LeaderSearch {
     /** Of the shard, by the leader that was found last; empty before the first. */
     private Optional<UUID> life = Optional.empty();
 
+    /** Whether the shard of that generation is multi-master. */
+    private boolean multiMaster;
+
+    private final ReplicaPick pick = new ReplicaPick();
     private boolean closed;
     private boolean asking;
     private long askAtNanos;
@@ -83,6 +90,10 @@ final class LeaderSearch {
     /** The life of the shard in which the leader leads that was found last; empty before the first. */
     Optional<UUID> life() {
         return life;
+    }
+
+    boolean isMultiMaster() {
+        return multiMaster;
     }
 
     /** Members of the shard by the latest answer; empty before the first. */
@@ -111,6 +122,7 @@ final class LeaderSearch {
     private void ask(long now) {
         if (!asking && !closed) {
             asking = true;
+            pick.restart();
             askingSinceNanos = now;
             askAtNanos = rounds == 0 ? now : now + waitNanos(rounds - 1);
         }
@@ -164,6 +176,16 @@ final class LeaderSearch {
             // Somebody new to ask: at once.
             askAtNanos = now;
         }
+        if (location.ordering() == Ordering.PER_ORIGIN) {
+            pick.offered(address, location.life().orElseThrow(), now);
+            if (leader.isEmpty()) {
+                // A read that any replica may serve does not wait for the choice.
+                multiMaster = true;
+                life = location.life();
+            }
+            return false;
+        }
+        pick.withdrawn(address);
         if (!location.leads() || leader.isPresent() && location.epoch() < leaderEpoch) {
             return false;
         }
@@ -171,14 +193,39 @@ final class LeaderSearch {
         leader = Optional.of(address);
         leaderEpoch = location.epoch();
         life = location.life();
+        multiMaster = false;
         asking = false;
         return changed;
+    }
+
+    /** Chooses a replica of a multi-master shard, if the answers so far allow it; true if it is another than before. */
+    boolean pickReplica(long now) {
+        if (!asking || !pick.hasOffers()) {
+            return false;
+        }
+        Optional<ReplicaPick.Choice> choice = pick.choose(List.copyOf(nodes.keySet()), leader, this::isAwaited, now);
+        if (choice.isEmpty()) {
+            return false;
+        }
+        boolean changed = !leader.equals(choice.map(ReplicaPick.Choice::address))
+                || !life.equals(choice.map(ReplicaPick.Choice::life));
+        leader = choice.map(ReplicaPick.Choice::address);
+        leaderEpoch = -1;
+        life = choice.map(ReplicaPick.Choice::life);
+        multiMaster = true;
+        asking = false;
+        return changed;
+    }
+
+    private boolean isAwaited(String address) {
+        Node node = node(address);
+        return node.asked && node.standing != Standing.UNREACHABLE;
     }
 
     /** Takes over what an answer says of peers; false if one of them was not known. */
     private boolean learn(Location location) {
         boolean serves = location.self().isPresent();
-        if (serves && (location.epoch() >= peersEpoch || location.leads())) {
+        if (serves && (location.epoch() >= peersEpoch || location.leads() || location.ordering() == Ordering.PER_ORIGIN)) {
             peers = location.peers();
             peersEpoch = location.epoch();
             forgetStrangers();
@@ -224,12 +271,16 @@ final class LeaderSearch {
         node.message = cause;
         node.asked = false;
         node.standing = Standing.UNREACHABLE;
+        pick.withdrawn(address);
         forgetLeader(address, now);
     }
 
     /** A node answered that it does not lead. */
     void notLeader(String address, Optional<LeaderHint> hint, long now) {
         hint.ifPresent(h -> learn(h.address()));
+        if (multiMaster && leader.equals(Optional.of(address))) {
+            pick.refused(address);
+        }
         forgetLeader(address, now);
     }
 

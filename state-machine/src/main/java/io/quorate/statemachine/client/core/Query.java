@@ -8,7 +8,9 @@ import java.util.Optional;
 /** One read from submission to answer. Reads change nothing, so they are asked again wherever that may help. */
 public class Query {
     private final Bytes bytes;
-    private final ReadConsistency consistency;
+    /** Empty for the shard's default. */
+    private final Optional<ReadConsistency> consistency;
+
     private final ReplicaChoice choice;
     private final long deadlineNanos;
 
@@ -24,6 +26,11 @@ public class Query {
 
     /** @param deadlineNanos on the clock that the core is stepped by */
     public Query(Bytes bytes, ReadConsistency consistency, ReplicaChoice choice, long deadlineNanos) {
+        this(bytes, Optional.of(consistency), choice, deadlineNanos);
+    }
+
+    /** @param consistency empty for the shard's default: LINEARIZABLE, or EVENTUAL if the shard is multi-master */
+    public Query(Bytes bytes, Optional<ReadConsistency> consistency, ReplicaChoice choice, long deadlineNanos) {
         this.bytes = Objects.requireNonNull(bytes, "bytes");
         this.consistency = Objects.requireNonNull(consistency, "consistency");
         this.choice = Objects.requireNonNull(choice, "choice");
@@ -34,8 +41,9 @@ public class Query {
         return bytes;
     }
 
-    public final ReadConsistency consistency() {
-        return consistency;
+    /** The consistency to ask a shard of this kind for. */
+    public final ReadConsistency consistency(boolean multiMaster) {
+        return consistency.orElse(multiMaster ? ReadConsistency.EVENTUAL : ReadConsistency.LINEARIZABLE);
     }
 
     public final long deadlineNanos() {

@@ -160,6 +160,9 @@ final class ReaderCore {
                 continue;
             }
             if (answer instanceof ReadAnswer.Found) {
+                if (search.isMultiMaster() && isLeader(event.address())) {
+                    search.confirmed();
+                }
                 pause.succeeded();
                 end(query, answer);
             } else if (answer instanceof ReadAnswer.Refused refused) {
@@ -180,7 +183,9 @@ final class ReaderCore {
             end(query, refused);
             return false;
         }
-        if (refused.reason() == RejectReason.NOT_LEADER || refused.reason() == RejectReason.UNAVAILABLE) {
+        if (refused.reason() == RejectReason.NOT_LEADER
+                || refused.reason() == RejectReason.UNAVAILABLE
+                || search.isMultiMaster() && refused.reason() != RejectReason.QUEUE_FULL) {
             search.notLeader(event.address(), event.hint(), now);
         }
         return failedAt(query, event.address(), Optional.of(refused), now);
@@ -217,7 +222,7 @@ final class ReaderCore {
             Optional<String> asked = query.askedAt();
             boolean stays = asked.isEmpty()
                     || asked.equals(query.choice().choose(view, query.avoid(), 0))
-                    || view.secondaries().contains(asked.get());
+                    || !search.isMultiMaster() && view.secondaries().contains(asked.get());
             if (!stays) {
                 failedAt(query, asked.get(), Optional.empty(), now);
             }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client.core;
 
+import java.util.UUID;
 import io.quorate.statemachine.client.core.ShardEvent.AppendsAnswered;
 import io.quorate.statemachine.client.core.ShardEvent.Asked;
 import io.quorate.statemachine.client.core.ShardEvent.Closed;
@@ -53,6 +54,11 @@ public final class ShardCore {
         return search.leader();
     }
 
+    /** The generation of the shard if it is multi-master; queries are bound to it. */
+    public Optional<UUID> multiMasterLife() {
+        return search.isMultiMaster() ? search.life() : Optional.empty();
+    }
+
     /** Appends that the present leader was sent and has not answered. */
     public int openAtLeader() {
         return writer.openAtLeader();
@@ -62,6 +68,10 @@ public final class ShardCore {
     public List<ShardAction> step(long nowNanos, ShardEvent event) {
         List<ShardAction> actions = new ArrayList<>(2);
         handle(nowNanos, event, actions);
+        if (search.pickReplica(nowNanos)) {
+            writer.replicaChanged(search.life().orElseThrow());
+            reader.replicasChanged(nowNanos);
+        }
         for (String address : search.due(nowNanos)) {
             actions.add(new ShardAction.Locate(address));
         }

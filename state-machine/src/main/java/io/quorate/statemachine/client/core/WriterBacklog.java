@@ -29,6 +29,8 @@ import java.util.function.Consumer;
  * <p>Appends leave in the order of submission, but those that must be sent again in their session go before all others: they need no
  * room in the window, and only their answers give room in it. The low-water mark that goes with a record never passes an append that
  * still waits for its outcome.
+ *
+ * <p>For a multi-master shard, the use of one replica counts as an open session whose writer is {@link WriterId#NONE}.
  */
 final class WriterBacklog {
     private enum Session {
@@ -92,7 +94,11 @@ final class WriterBacklog {
 
     /** True if there is a session, and nothing to do in it. */
     boolean isIdle() {
-        return session == Session.OPEN && ring.isEmpty() && !hasWork();
+        return hasSession() && ring.isEmpty() && !hasWork();
+    }
+
+    private boolean hasSession() {
+        return session == Session.OPEN && !writer.equals(WriterId.NONE);
     }
 
     boolean canSend(String leader) {
@@ -208,6 +214,14 @@ final class WriterBacklog {
         openingRejection = Optional.empty();
     }
 
+    /** Starts on a replica of a multi-master shard. Attempts that are open at the previous replica wait for its answer. */
+    void restartWithoutSession() {
+        expired(sessionNumber);
+        session = Session.OPEN;
+        sessionNumber++;
+        writer = WriterId.NONE;
+    }
+
     /** What was begun in another life of the shard ended with that one. */
     void livesIn(UUID present) {
         if (present.equals(life)) {
@@ -256,7 +270,12 @@ final class WriterBacklog {
 
     /** Decides where an unanswered append stands after an attempt, or its session, ended. */
     void settle(Append append) {
-        if (isInSession(append)) {
+        if (!append.isRepeatable() && !append.hasOpenAttempt() && append.mayBeLogged()) {
+            end.accept(
+                    append,
+                    new Indeterminate("the connection to the replica was lost before it answered, and a multi-master shard"
+                            + " would apply a repeated write twice"));
+        } else if (isInSession(append)) {
             if (!append.isLatestOpen()) {
                 sendAgain(append);
             }
@@ -321,7 +340,7 @@ final class WriterBacklog {
 
     /** The record that ends the session; empty if there is none. */
     Optional<Append> closeSession(String address, long now) {
-        if (session != Session.OPEN) {
+        if (!hasSession()) {
             return Optional.empty();
         }
         Append close = new Append(EntryKind.SESSION_CLOSE, Bytes.EMPTY, WriteConcern.MAJORITY, now + CLOSING_NANOS);

@@ -22,6 +22,8 @@ import java.util.random.RandomGenerator;
  * <p>An attempt that was answered as rejected had no effect; one that was lost, or answered as indeterminate, may have had. So an
  * append ends as rejected only if all its attempts were, and is otherwise sent again, in its session and with the same sequence, until
  * it is answered or its deadline passes.
+ *
+ * <p>A multi-master shard has no sessions and would apply a repeated append twice. There, only a rejected append is sent again.
  */
 final class WriterCore {
     private final String shard;
@@ -135,14 +137,18 @@ final class WriterCore {
                 append.becomesUncertain();
                 search.doubt(now);
                 pause.begin(now);
-                settle(append);
+                if (append.isRepeatable()) {
+                    settle(append);
+                } else if (!append.isDone()) {
+                    end(append, outcome);
+                }
             } else if (outcome instanceof Rejected rejected) {
                 rejected(append, rejected, event, now);
             } else {
                 throw new AssertionError("unhandled: " + outcome);
             }
         }
-        if (confirmed) {
+        if (confirmed && (fromLeader || !search.isMultiMaster())) {
             search.confirmed();
             pause.succeeded();
         }
@@ -175,7 +181,13 @@ final class WriterCore {
                 search.notLeader(event.address(), event.hint(), now);
                 pause.begin(now);
             }
-            case QUEUE_FULL, DISK_FULL, ARCHIVE_BEHIND, SESSION_FULL, TOO_MANY_SESSIONS -> pause.begin(now);
+            case DISK_FULL -> {
+                if (search.isMultiMaster()) {
+                    search.notLeader(event.address(), event.hint(), now);
+                }
+                pause.begin(now);
+            }
+            case QUEUE_FULL, ARCHIVE_BEHIND, SESSION_FULL, TOO_MANY_SESSIONS -> pause.begin(now);
             case SESSION_EXPIRED -> backlog.expired(append.session());
             case DEADLINE -> {
                 // The node's clock for it ran out; ours decides.
@@ -244,6 +256,19 @@ final class WriterCore {
         pause.end();
         order.leaderChanged();
         backlog.sendAllAgain(address);
+    }
+
+    /**
+     * Appends go to another replica of a multi-master shard from now on. An ordered writer still asks for a session, so that the
+     * replica's refusal ends its appends.
+     */
+    void replicaChanged(UUID life) {
+        stall.reset();
+        pause.end();
+        backlog.livesIn(life);
+        if (!order.isStrict()) {
+            backlog.restartWithoutSession();
+        }
     }
 
     void tick(long now) {
