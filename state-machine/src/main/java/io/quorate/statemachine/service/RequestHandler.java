@@ -1,5 +1,7 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import java.util.ArrayList;
 import io.quorate.wal.log.Ordering;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
@@ -186,7 +188,11 @@ final class RequestHandler {
             HostedShard shard = target.shard().get();
             AppendAnswers pending = new AppendAnswers(served, shard, group, answers);
             try {
-                shard.appendAll(group.records(), group.concern(), Duration.ofMillis(group.timeoutMillis()), pending);
+                if (shard.ordering() == Ordering.PER_ORIGIN) {
+                    appendTranslated(shard, group, pending);
+                } else {
+                    shard.appendAll(group.records(), group.concern(), Duration.ofMillis(group.timeoutMillis()), pending);
+                }
             } catch (RuntimeException bug) {
                 LOG.error("[{}] appends failed other than by an outcome", group.shard(), bug);
                 pending.failed(bug);
@@ -198,6 +204,27 @@ final class RequestHandler {
         long id = group.firstId();
         for (LogRecord record : group.records()) {
             refuse(id++, record.length(), reason, message);
+        }
+    }
+
+    /** Rejects the records that cannot be translated, and appends the others. */
+    private static void appendTranslated(HostedShard shard, AppendGroup group, AppendAnswers pending) {
+        List<LogRecord> records = new ArrayList<>(group.records().size());
+        int[] positions = new int[group.records().size()];
+        for (int position = 0; position < positions.length; position++) {
+            try {
+                records.add(KvTranslation.record(group.records().get(position)));
+                positions[records.size() - 1] = position;
+            } catch (IllegalArgumentException refused) {
+                pending.completed(position, new Rejected(RejectReason.INVALID, refused.getMessage()));
+            }
+        }
+        if (!records.isEmpty()) {
+            shard.appendAll(
+                    records,
+                    group.concern(),
+                    Duration.ofMillis(group.timeoutMillis()),
+                    (index, outcome) -> pending.completed(positions[index], outcome));
         }
     }
 
@@ -227,7 +254,7 @@ final class RequestHandler {
                 HostedShard shard = target.shard().get();
                 PendingQuery pending = new PendingQuery(id, query.length(), shard);
                 try {
-                    shard.query(query, group.consistency(), timeout).whenComplete(pending);
+                    shard.query(shard.ordering() == Ordering.PER_ORIGIN ? KvTranslation.query(query) : query, group.consistency(), timeout).whenComplete(pending);
                 } catch (RuntimeException failure) {
                     pending.accept(null, failure);
                 }

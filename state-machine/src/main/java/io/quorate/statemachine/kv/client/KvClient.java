@@ -1,5 +1,7 @@
 package io.quorate.statemachine.kv.client;
 
+import io.quorate.wal.merge.MergeRead;
+import io.quorate.wal.merge.MergeQuery;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
@@ -29,46 +31,62 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Asynchronous methods fail with the exceptions that the blocking ones throw: {@link KvWriteException} for a write, {@link
  * ReadUnavailableException} for a read that cannot be had in time.
+ *
+ * <p>On a multi-master shard, reads return the newest plain value of a key, and transactions are refused. {@link MultiMasterClient}
+ * reads siblings, counters, sets and maps.
  */
 public final class KvClient {
     /** The shortest timeout that a read may have. */
     private static final long SHORTEST_NANOS = 1_000_000;
 
     private final ShardClient shard;
-    private final WriteConcern concern;
-    private final ReadConsistency consistency;
-    private final ReadPreference preference;
+    /** Empty for the shard's default. */
+    private final Optional<WriteConcern> concern;
+    /** Empty for the shard's default. */
+    private final Optional<ReadConsistency> consistency;
 
-    private KvClient(ShardClient shard, WriteConcern concern, ReadConsistency consistency, ReadPreference preference) {
+    private final ReadPreference preference;
+    private final SessionToken token;
+
+    private KvClient(ShardClient shard, Optional<WriteConcern> concern, Optional<ReadConsistency> consistency, ReadPreference preference, SessionToken token) {
+        this.token = Objects.requireNonNull(token, "token");
         this.shard = Objects.requireNonNull(shard, "shard");
         this.concern = Objects.requireNonNull(concern, "concern");
         this.consistency = Objects.requireNonNull(consistency, "consistency");
         this.preference = Objects.requireNonNull(preference, "preference");
     }
 
-    /** Writes with MAJORITY, reads linearizably from the leader, with the client's timeout. */
+    /**
+     * Writes with MAJORITY, reads linearizably from the leader, with the client's timeout. On a multi-master shard, the defaults are ones
+     * that a lone replica can serve: concern ONE and EVENTUAL reads.
+     */
     public static KvClient of(ShardClient shard) {
-        return new KvClient(shard, WriteConcern.MAJORITY, ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY);
+        return new KvClient(shard, Optional.empty(), Optional.empty(), ReadPreference.PRIMARY, SessionToken.NONE);
     }
 
     /** The same shard with another concern for writes. */
     public KvClient withConcern(WriteConcern other) {
-        return new KvClient(shard, other, consistency, preference);
+        return new KvClient(shard, Optional.of(other), consistency, preference, token);
     }
 
     /** The same shard with another consistency of reads. */
     public KvClient withConsistency(ReadConsistency other) {
-        return new KvClient(shard, concern, other, preference);
+        return new KvClient(shard, concern, Optional.of(other), preference, token);
     }
 
     /** The same shard with another choice of the replica that reads. */
     public KvClient withPreference(ReadPreference other) {
-        return new KvClient(shard, concern, consistency, other);
+        return new KvClient(shard, concern, consistency, other, token);
+    }
+
+    /** The same multi-master shard with reads that also see the writes of a token, whichever replica answers. */
+    public KvClient after(SessionToken other) {
+        return new KvClient(shard, concern, consistency, preference, token.and(other));
     }
 
     /** As {@link #put}; the future fails with what that throws. */
     public CompletableFuture<KvWritten> putAsync(Bytes key, Bytes value) {
-        return append(KvCommand.put(key, value), concern).thenApply(KvClient::written);
+        return append(KvCommand.put(key, value), concern).thenApply(this::written);
     }
 
     /**
@@ -82,7 +100,7 @@ public final class KvClient {
 
     /** As {@link #delete}; the future fails with what that throws. */
     public CompletableFuture<KvWritten> deleteAsync(Bytes key) {
-        return append(KvCommand.delete(key), concern).thenApply(KvClient::written);
+        return append(KvCommand.delete(key), concern).thenApply(this::written);
     }
 
     /** Removes a key; a no-op if there is none. */
@@ -116,28 +134,28 @@ public final class KvClient {
         return decided(appendAndWait(transaction, decidable()));
     }
 
-    private WriteConcern decidable() {
-        return concern instanceof WriteConcern.One ? WriteConcern.MAJORITY : concern;
+    private Optional<WriteConcern> decidable() {
+        return concern.map(given -> given instanceof WriteConcern.One ? WriteConcern.MAJORITY : given);
     }
 
     /** As {@link #get}; the future fails with what that throws. */
     public CompletableFuture<Optional<KvEntry>> getAsync(Bytes key) {
-        return query(KvQuery.get(key)).thenApply(result -> ((KvResult.Found) result).entry());
+        return query(KvQuery.get(key), timeout()).thenApply(result -> ((KvResult.Found) result).entry());
     }
 
     /** The value of a key, and when it was written. */
     public Optional<KvEntry> get(Bytes key) {
-        return ((KvResult.Found) queryAndWait(KvQuery.get(key))).entry();
+        return ((KvResult.Found) queryAndWait(KvQuery.get(key), timeout())).entry();
     }
 
     /** One page of a range; {@link KvQuery.Range#continueAt} asks for the next. */
     public CompletableFuture<KvResult.Page> pageAsync(KvQuery.Range range) {
-        return query(range).thenApply(result -> (KvResult.Page) result);
+        return query(range, timeout()).thenApply(result -> (KvResult.Page) result);
     }
 
     /** One page of a range; {@link KvQuery.Range#continueAt} asks for the next. */
     public KvResult.Page page(KvQuery.Range range) {
-        return (KvResult.Page) queryAndWait(range);
+        return (KvResult.Page) queryAndWait(range, timeout());
     }
 
     /**
@@ -152,9 +170,8 @@ public final class KvClient {
 
     private CompletableFuture<List<KvEntry>> scan(
             KvQuery.Range range, int limit, List<KvEntry> found, long deadlineNanos) {
-        Bytes query = atMost(range, limit - found.size()).encode();
-        return shard.query(query, consistency, preference, left(deadlineNanos)).thenCompose(result -> {
-            KvResult.Page page = (KvResult.Page) decode(result);
+        return query(atMost(range, limit - found.size()), left(deadlineNanos)).thenCompose(result -> {
+            KvResult.Page page = (KvResult.Page) result;
             found.addAll(page.entries());
             if (page.next().isEmpty() || found.size() >= limit) {
                 return CompletableFuture.completedFuture(List.copyOf(found));
@@ -171,9 +188,8 @@ public final class KvClient {
         checkLimit(limit);
         long deadlineNanos = deadline();
         while (true) {
-            Bytes query = atMost(rest, limit - found.size()).encode();
             KvResult.Page page =
-                    (KvResult.Page) decode(shard.queryAndWait(query, consistency, preference, left(deadlineNanos)));
+                    (KvResult.Page) queryAndWait(atMost(rest, limit - found.size()), left(deadlineNanos));
             found.addAll(page.entries());
             if (page.next().isEmpty() || found.size() >= limit) {
                 return List.copyOf(found);
@@ -212,35 +228,54 @@ public final class KvClient {
         return range.withLimit(Math.min(entries, range.limit()));
     }
 
-    private CompletableFuture<AppendOutcome> append(KvCommand command, WriteConcern wanted) {
-        return shard.append(command.encode(), wanted, timeout());
+    private CompletableFuture<AppendOutcome> append(KvCommand command, Optional<WriteConcern> wanted) {
+        return wanted.isPresent() ? shard.append(command.encode(), wanted.get(), timeout()) : shard.append(command.encode());
     }
 
-    private AppendOutcome appendAndWait(KvCommand command, WriteConcern wanted) {
-        return shard.appendAndWait(command.encode(), wanted, timeout());
+    private AppendOutcome appendAndWait(KvCommand command, Optional<WriteConcern> wanted) {
+        return wanted.isPresent() ? shard.appendAndWait(command.encode(), wanted.get(), timeout()) : shard.appendAndWait(command.encode());
     }
 
     private Duration timeout() {
         return shard.defaultTimeout();
     }
 
-    private CompletableFuture<KvResult> query(KvQuery query) {
-        return shard.query(query.encode(), consistency, preference).thenApply(KvClient::decode);
+    private CompletableFuture<KvResult> query(KvQuery query, Duration timeout) {
+        CompletableFuture<QueryResult> answer = consistency.isPresent()
+                ? shard.query(encode(query), consistency.get(), preference, timeout)
+                : shard.query(encode(query), preference, timeout);
+        return answer.thenApply(KvClient::decode);
     }
 
-    private KvResult queryAndWait(KvQuery query) {
-        return decode(shard.queryAndWait(query.encode(), consistency, preference));
+    private KvResult queryAndWait(KvQuery query, Duration timeout) {
+        return decode(consistency.isPresent()
+                ? shard.queryAndWait(encode(query), consistency.get(), preference, timeout)
+                : shard.queryAndWait(encode(query), preference, timeout));
+    }
+
+    /** Only a multi-master shard gives out tokens, so a query with one can use that shard's own format. */
+    private Bytes encode(KvQuery query) {
+        if (token.equals(SessionToken.NONE)) {
+            return query.encode();
+        }
+        MergeQuery own = query instanceof KvQuery.Range range
+                ? MergeAnswers.scan(range, MergeQuery.View.ALL)
+                : new MergeQuery.Get(((KvQuery.Get) query).key());
+        return new MergeRead(token.vector(), own).encode();
     }
 
     private static KvResult decode(QueryResult result) {
-        return KvResult.decode(result.value());
+        return MergeAnswers.isMergeResult(result.value()) ? MergeAnswers.plain(result.value()) : KvResult.decode(result.value());
     }
 
-    private static KvWritten written(AppendOutcome outcome) {
+    private KvWritten written(AppendOutcome outcome) {
         if (outcome instanceof LeaderDurable) {
             return new KvWritten(Optional.empty(), Set.of());
         }
         Committed committed = committed(outcome);
+        if (MergeAnswers.isMergeResult(committed.result().value())) {
+            return MergeAnswers.written(committed, concern.orElse(WriteConcern.ONE));
+        }
         return new KvWritten(Optional.of(committed.lsn()), committed.missing());
     }
 
@@ -253,7 +288,7 @@ public final class KvClient {
                 committed.missing());
     }
 
-    private static Committed committed(AppendOutcome outcome) {
+    static Committed committed(AppendOutcome outcome) {
         if (outcome instanceof Committed committed && !committed.result().refused()) {
             return committed;
         }

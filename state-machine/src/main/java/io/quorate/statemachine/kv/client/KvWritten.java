@@ -7,10 +7,22 @@ import java.util.Set;
 /**
  * A write that happened.
  *
- * @param lsn its place in the log, which is the version of what it wrote; empty for concern ONE, where it may still be lost
+ * @param lsn its place in the log, which is the version of what it wrote; empty for concern ONE, where it may still be lost,
+ *     and for a multi-master shard, which has no LSNs
  * @param missing voters that a concern above MAJORITY waited for in vain; the write is committed all the same
+ * @param receipt present if the shard is multi-master
  */
-public record KvWritten(Optional<Lsn> lsn, Set<String> missing) {
+public record KvWritten(Optional<Lsn> lsn, Set<String> missing, Optional<KvReceipt> receipt) {
+    /** A write to a shard that has a leader. */
+    public KvWritten(Optional<Lsn> lsn, Set<String> missing) {
+        this(lsn, missing, Optional.empty());
+    }
+
+    /** Returns the token with which a read at any replica sees this write; {@link SessionToken#NONE} if the shard has a leader. */
+    public SessionToken token() {
+        return receipt.map(KvReceipt::token).orElse(SessionToken.NONE);
+    }
+
     public KvWritten {
         missing = Set.copyOf(missing);
     }

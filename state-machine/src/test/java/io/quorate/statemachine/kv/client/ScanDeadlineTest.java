@@ -36,8 +36,8 @@ class ScanDeadlineTest {
     private Object answer(Object proxy, Method called, Object[] args) {
         return switch (called.getName()) {
             case "defaultTimeout" -> timeout;
-            case "query" -> CompletableFuture.completedFuture(page((Duration) args[3]));
-            case "queryAndWait" -> page((Duration) args[3]);
+            case "query" -> CompletableFuture.completedFuture(page((Duration) args[args.length - 1]));
+            case "queryAndWait" -> page((Duration) args[args.length - 1]);
             default -> throw new AssertionError("not expected: " + called);
         };
     }

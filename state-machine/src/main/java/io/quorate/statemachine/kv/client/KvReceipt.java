@@ -1,0 +1,20 @@
+package io.quorate.statemachine.kv.client;
+
+import io.quorate.topology.NodeId;
+import io.quorate.wal.log.WriteConcern;
+import java.util.Objects;
+
+/**
+ * How a multi-master shard took a write.
+ *
+ * @param replica the node that logged it
+ * @param concern the concern that the answer waited for
+ * @param token lets a read at any replica see the write
+ */
+public record KvReceipt(NodeId replica, WriteConcern concern, SessionToken token) {
+    public KvReceipt {
+        Objects.requireNonNull(replica, "replica");
+        Objects.requireNonNull(concern, "concern");
+        Objects.requireNonNull(token, "token");
+    }
+}
