@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.demo.GossipDemo;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
@@ -31,7 +32,9 @@ import picocli.CommandLine.Spec;
             "",
             "Starts three nodes in a fresh directory, feeds them a file line by line, kills the leader with -9 in the middle, starts it"
                     + " again, adds a fourth peer, removes one, and compares every voter with what was acknowledged, byte for byte."
-                    + " Exits with 0 only if all is equal."
+                    + " Exits with 0 only if all is equal.",
+            "",
+            "With --consensus gossip it writes to five nodes at once, cuts one off, wipes another, and compares their digests."
         },
         mixinStandardHelpOptions = true,
         commandListHeading = "%nOther demonstrations:%n",
@@ -41,6 +44,7 @@ import picocli.CommandLine.Spec;
             "  quorate demo",
             "  quorate demo --input /var/log/syslog --json",
             "  quorate demo --consensus paxos",
+            "  quorate demo --consensus gossip",
             "  quorate demo --keep --directory /tmp/demo",
             "  quorate demo raid"
         },
@@ -67,25 +71,38 @@ final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            defaultValue = "50s",
             converter = Converters.Time.class,
             description = "After how long it gives up, cleans up, and says what it was at; a bare number is seconds."
-                    + " Default: ${DEFAULT-VALUE}.")
+                    + " Default: 50s, and 2m for gossip.")
     private Duration timeout;
 
     @Override
     public Integer call() throws IOException {
         try {
             place.check();
+            if (engine.consensus().isMultiMaster()) {
+                return gossip();
+            }
             Demo demo = new Demo(entries(), engine.consensus(), output::progress);
             ProcessCluster processes = place.open();
-            DemoReport report = demo.run(processes, timeout, place.kept(processes));
+            DemoReport report = demo.run(processes, timeout == null ? Duration.ofSeconds(50) : timeout, place.kept(processes));
             output.print(report, text(report));
             return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailure(ExitCode.FAILED, "interrupted", e);
         }
+    }
+
+    private int gossip() throws IOException, InterruptedException {
+        if (input != null || !engine.consensus().options().isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--input and --coding do not go with --consensus gossip");
+        }
+        ProcessCluster processes = place.open();
+        GossipDemo.Report report =
+                new GossipDemo(output::progress).run(processes, timeout == null ? Duration.ofMinutes(2) : timeout, place.kept(processes));
+        output.print(report, report.text());
+        return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
     }
 
     private List<Bytes> entries() throws IOException {

@@ -1,5 +1,7 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.command.data.ConflictsCommand;
+import io.quorate.cli.command.data.CrdtCommand;
 import io.quorate.cli.command.bench.BenchCommand;
 import io.quorate.cli.command.cluster.InitCommand;
 import io.quorate.cli.command.cluster.LeaderCommand;
@@ -56,6 +58,8 @@ import picocli.CommandLine.Command;
             TopologyCommand.class,
             LeaderCommand.class,
             KvCommand.class,
+            CrdtCommand.class,
+            ConflictsCommand.class,
             LogCommand.class,
             SnapshotCommand.class,
             SlotsCommand.class,

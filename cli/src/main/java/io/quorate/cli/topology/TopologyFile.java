@@ -1,5 +1,6 @@
 package io.quorate.cli.topology;
 
+import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.cli.setting.Keywords;
 import io.quorate.cli.setting.NumberText;
 import io.quorate.cli.yaml.ConfigException;
@@ -40,6 +41,7 @@ import java.util.function.Function;
  *     application: kv              # what a new shard has if nothing is said
  *     consensus: paxos             # the engine; a new shard has raft if nothing is said
  *     coding: 2                    # an option of that engine
+ *     conflicts: siblings          # an option of gossip, as are max-siblings and max-drift-ms
  *     voters: [n1, n2, n3]         # or how many, wherever there is room
  *     observers: [n4]
  *     standby: true                # created as one
@@ -120,7 +122,7 @@ public record TopologyFile(Optional<Long> version, Topology topology) {
         boolean standby = section.flag("standby", false);
         Optional<Redundancy> redundancy =
                 section.optional("redundancy", text -> Redundancy.parse(Keywords.normalize(text)));
-        Optional<Consensus> consensus = consensus(section);
+        Optional<Consensus> consensus = conflicts(section, consensus(section));
         section.refuseTheRest();
         if (anywhere.isPresent() && !members.isEmpty()) {
             section.problem(section.lineOf("voters"), "where observers or witnesses are named, name the voters, too");
@@ -147,6 +149,23 @@ public record TopologyFile(Optional<Long> version, Topology topology) {
         Consensus coded = engine.orElse(Consensus.RAFT)
                 .with(Consensus.CODING, coding.get().toString());
         return section.checked(Consensus.CODING, section.lineOf(Consensus.CODING), coded::checked);
+    }
+
+    private static Optional<Consensus> conflicts(ConfigSection section, Optional<Consensus> engine) {
+        Optional<Consensus> result = engine;
+        for (String option : ConflictPolicy.OPTIONS) {
+            Optional<String> value = section.optional(option, text -> {
+                if (engine.filter(Consensus::isMultiMaster).isEmpty()) {
+                    throw new IllegalArgumentException("only a shard with 'consensus: gossip' has a conflict policy");
+                }
+                ConflictPolicy.of(Map.of(option, text));
+                return text;
+            });
+            if (value.isPresent()) {
+                result = result.map(consensus -> consensus.with(option, value.get()));
+            }
+        }
+        return result;
     }
 
     private static void members(ConfigSection section, String key, Role role, Map<NodeId, Role> members) {

@@ -1,5 +1,6 @@
 package io.quorate.cli.topology;
 
+import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
@@ -58,11 +59,11 @@ public final class TopologyText {
                         text.append("    application: ").append(word(name)).append('\n'));
         form.consensus().ifPresent(consensus -> {
             text.append("    consensus: ").append(word(consensus.engine())).append('\n');
-            // A file has a key for one option only, so any other is a comment.
+            // An option for which a file has no key becomes a comment.
             consensus.options().forEach((name, value) -> text.append(
                             name.equals(Consensus.CODING)
                                     ? "    coding: " + value
-                                    : "    # " + name + ": " + quoted(value))
+                                    : (ConflictPolicy.OPTIONS.contains(name) ? "    " : "    # ") + name + ": " + quoted(value))
                     .append('\n'));
         });
         for (Role role : Role.values()) {

@@ -37,6 +37,14 @@ class OptionValuesTest {
             Map.entry("--replicas", COUNTS),
             Map.entry("--consensus", List.of("a_b", "-a", "")),
             Map.entry("--coding", COUNTS),
+            Map.entry("--conflicts", List.of("first", "merge:", "")),
+            Map.entry("--max-siblings", COUNTS),
+            Map.entry("--max-drift", TIMES_ABOVE_ZERO),
+            Map.entry("--token", List.of("AQ", "not a token", "")),
+            Map.entry("--context", List.of("AQ", "not a token", "")),
+            Map.entry("--keep-type", List.of("list", "")),
+            Map.entry("--by", List.of("1.5", "many", "")),
+            Map.entry("--put", List.of("no-value")),
             Map.entry("--application", List.of("")),
             Map.entry("--apply-version", COUNTS),
             Map.entry("--lsn", List.of("0", "-1", "x", "")),
@@ -121,7 +129,7 @@ class OptionValuesTest {
 
     /** Any text is right, or what is wrong shows together with others only. */
     private static final Set<String> FREE =
-            Set.of("--archive", "--expect", "--set", "--prefix", "--tls-cert", "--tls-key");
+            Set.of("--archive", "--expect", "--set", "--add", "--drop", "--prefix", "--tls-cert", "--tls-key");
 
     private static final Map<String, List<String>> BAD_PARAMETERS = Map.of(
             "SHARD",
@@ -177,6 +185,9 @@ class OptionValuesTest {
             Map.entry("quorate standby demote", List.of("--yes")),
             Map.entry("quorate standby rejoin", List.of("--save", "target/saved", "--yes")),
             Map.entry("quorate log append", List.of("--input", "pom.xml")),
+            Map.entry("quorate kv export", List.of("--save", "target/saved")),
+            Map.entry("quorate kv load", List.of("--input", "pom.xml")),
+            Map.entry("quorate conflicts resolve", List.of("--remove")),
             Map.entry("quorate kv cas", List.of("--expect-absent", "--remove")));
 
     /** Making it takes far longer than a refusal. */

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.client;
 
-import java.util.UUID;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.service.ConnectionProblem;
@@ -16,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -61,7 +61,8 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
         this.channel = channel;
         this.liveness = new Liveness(loop.config().connectTimeout().toNanos(), now);
         this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
-        gathered.add(new ClientRequest.Hello(ClientRequest.Hello.MULTI_MASTER, loop.binding().cluster()));
+        gathered.add(new ClientRequest.Hello(
+                ClientRequest.Hello.MULTI_MASTER, loop.binding().cluster()));
     }
 
     void start() {
@@ -177,7 +178,8 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
 
     /** The generation that queries name: that of a multi-master shard, unless the node is too old to serve one. */
     private Optional<UUID> boundLife(ShardHandle shard) {
-        return shard.multiMasterLife().filter(life -> welcome.orElseThrow().protocol() >= ClientRequest.Hello.MULTI_MASTER);
+        return shard.multiMasterLife()
+                .filter(life -> welcome.orElseThrow().protocol() >= ClientRequest.Hello.MULTI_MASTER);
     }
 
     private void askGroup(ShardHandle shard, List<Query> queries, int timeoutMillis) {
@@ -190,7 +192,8 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
                         shard.id(),
                         queries.get(0).consistency(life.isPresent()),
                         timeoutMillis,
-                        queries.stream().map(Query::bytes).toList(), life),
+                        queries.stream().map(Query::bytes).toList(),
+                        life),
                 queries.size(),
                 inFlight.bytes() - before);
     }

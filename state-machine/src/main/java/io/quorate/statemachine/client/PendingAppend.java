@@ -1,11 +1,11 @@
 package io.quorate.statemachine.client;
 
-import java.util.Optional;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.WriteConcern;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** An append that a caller waits for. */

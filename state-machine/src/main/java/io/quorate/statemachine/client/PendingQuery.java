@@ -1,6 +1,5 @@
 package io.quorate.statemachine.client;
 
-import java.util.Optional;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.ReadAnswer;
 import io.quorate.statemachine.host.QueryResult;
@@ -8,6 +7,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A read that a caller waits for. */

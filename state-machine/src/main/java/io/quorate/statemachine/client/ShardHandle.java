@@ -1,6 +1,5 @@
 package io.quorate.statemachine.client;
 
-import java.util.UUID;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.ShardAction;
@@ -22,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /** One shard's core and its connections to the world: callers on one side, nodes on the other. */

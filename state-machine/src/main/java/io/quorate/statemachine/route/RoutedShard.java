@@ -59,7 +59,7 @@ record RoutedShard(Router router, Bytes key) implements ShardClient {
         return begin(new Request<>(
                         command.length(),
                         System.nanoTime() + timeout.toNanos(),
-send,
+                        send,
                         outcome -> outcome instanceof Rejected rejected
                                 ? Optional.of(rejected.reason())
                                 : Optional.empty()))

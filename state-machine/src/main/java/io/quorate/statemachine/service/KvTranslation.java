@@ -27,7 +27,8 @@ final class KvTranslation {
             return record;
         }
         try {
-            return LogRecord.sessionless(EntryKind.USER, command(KvCommand.decode(record.payload())).encode());
+            return LogRecord.sessionless(
+                    EntryKind.USER, command(KvCommand.decode(record.payload())).encode());
         } catch (CorruptFormatException malformed) {
             throw new IllegalArgumentException(malformed.getMessage(), malformed);
         }
@@ -40,8 +41,9 @@ final class KvTranslation {
         if (command instanceof KvCommand.Delete delete) {
             return new MergeCommand.Delete(delete.key());
         }
-        throw new IllegalArgumentException("compare-and-set and transactions need a total order, which a multi-master shard"
-                + " does not have; use a counter, set or map, a shard with siblings, or a Raft shard");
+        throw new IllegalArgumentException(
+                "compare-and-set and transactions need a total order, which a multi-master shard"
+                        + " does not have; use a counter, set or map, a shard with siblings, or a Raft shard");
     }
 
     /** @throws IllegalArgumentException if the query is malformed */

@@ -1,8 +1,5 @@
 package io.quorate.statemachine.service;
 
-import io.quorate.wal.log.AppendOutcome.Rejected;
-import java.util.ArrayList;
-import io.quorate.wal.log.Ordering;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
@@ -18,13 +15,16 @@ import io.quorate.statemachine.wire.ServerResponse.Pong;
 import io.quorate.statemachine.wire.ServerResponse.Welcome;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -129,7 +129,8 @@ final class RequestHandler {
             return new Location(locate.id(), Optional.empty(), Optional.empty(), Optional.empty(), 0, Lsn.ZERO, others);
         }
         LogStatus now = shard.get().status();
-        // An older client would search for a leader until its deadline. Once it sends its request here, the refusal tells it why.
+        // An older client would search for a leader until its deadline. Once it sends its request here, the refusal
+        // tells it why.
         boolean tooOld = isTooOldFor(shard.get());
         return new Location(
                 locate.id(),
@@ -191,7 +192,8 @@ final class RequestHandler {
                 if (shard.ordering() == Ordering.PER_ORIGIN) {
                     appendTranslated(shard, group, pending);
                 } else {
-                    shard.appendAll(group.records(), group.concern(), Duration.ofMillis(group.timeoutMillis()), pending);
+                    shard.appendAll(
+                            group.records(), group.concern(), Duration.ofMillis(group.timeoutMillis()), pending);
                 }
             } catch (RuntimeException bug) {
                 LOG.error("[{}] appends failed other than by an outcome", group.shard(), bug);
@@ -254,7 +256,11 @@ final class RequestHandler {
                 HostedShard shard = target.shard().get();
                 PendingQuery pending = new PendingQuery(id, query.length(), shard);
                 try {
-                    shard.query(shard.ordering() == Ordering.PER_ORIGIN ? KvTranslation.query(query) : query, group.consistency(), timeout).whenComplete(pending);
+                    shard.query(
+                                    shard.ordering() == Ordering.PER_ORIGIN ? KvTranslation.query(query) : query,
+                                    group.consistency(),
+                                    timeout)
+                            .whenComplete(pending);
                 } catch (RuntimeException failure) {
                     pending.accept(null, failure);
                 }

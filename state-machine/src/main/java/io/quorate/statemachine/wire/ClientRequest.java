@@ -69,10 +69,17 @@ public sealed interface ClientRequest {
      * @param life the generation of the multi-master shard that is meant; empty for any shard. The client chose the consistency for
      *     that shard, so a later shard of the same name must not answer
      */
-    record QueryGroup(long firstId, ShardId shard, ReadConsistency consistency, int timeoutMillis, List<Bytes> queries, Optional<UUID> life)
+    record QueryGroup(
+            long firstId,
+            ShardId shard,
+            ReadConsistency consistency,
+            int timeoutMillis,
+            List<Bytes> queries,
+            Optional<UUID> life)
             implements ClientRequest {
         /** Queries to whichever shard has the name. */
-        public QueryGroup(long firstId, ShardId shard, ReadConsistency consistency, int timeoutMillis, List<Bytes> queries) {
+        public QueryGroup(
+                long firstId, ShardId shard, ReadConsistency consistency, int timeoutMillis, List<Bytes> queries) {
             this(firstId, shard, consistency, timeoutMillis, queries, Optional.empty());
         }
 

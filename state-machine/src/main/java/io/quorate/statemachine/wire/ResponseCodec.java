@@ -1,6 +1,5 @@
 package io.quorate.statemachine.wire;
 
-import io.quorate.wal.log.Ordering;
 import io.quorate.statemachine.wire.ServerResponse.CommittedRun;
 import io.quorate.statemachine.wire.ServerResponse.CommittedShort;
 import io.quorate.statemachine.wire.ServerResponse.DurableRun;
@@ -18,6 +17,7 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

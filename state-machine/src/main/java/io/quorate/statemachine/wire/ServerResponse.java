@@ -1,12 +1,12 @@
 package io.quorate.statemachine.wire;
 
-import io.quorate.wal.log.Ordering;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
 import java.util.List;
 import java.util.Objects;
@@ -118,7 +118,14 @@ public sealed interface ServerResponse {
             Ordering ordering)
             implements ServerResponse {
         /** An answer about a shard that has a leader, or from a node that does not serve the shard. */
-        public Location(long id, Optional<PeerId> self, Optional<UUID> life, Optional<PeerId> leader, long epoch, Lsn applied, List<Peer> peers) {
+        public Location(
+                long id,
+                Optional<PeerId> self,
+                Optional<UUID> life,
+                Optional<PeerId> leader,
+                long epoch,
+                Lsn applied,
+                List<Peer> peers) {
             this(id, self, life, leader, epoch, applied, peers, Ordering.TOTAL);
         }
 

@@ -64,7 +64,14 @@ class MultiMasterCoreTest {
     private void serves(int... replicas) {
         for (int n : replicas) {
             Location location = new Location(
-                    1, Optional.of(peer(n).id()), Optional.of(LIFE), Optional.empty(), 0, Lsn.ZERO, PEERS, Ordering.PER_ORIGIN);
+                    1,
+                    Optional.of(peer(n).id()),
+                    Optional.of(LIFE),
+                    Optional.empty(),
+                    0,
+                    Lsn.ZERO,
+                    PEERS,
+                    Ordering.PER_ORIGIN);
             core.step(now, new ShardEvent.Located(at(n), location));
         }
     }
@@ -77,8 +84,10 @@ class MultiMasterCoreTest {
     }
 
     private void answer(int n, List<Append> appends, AppendOutcome outcome) {
-        core.step(now, new ShardEvent.AppendsAnswered(
-                at(n), appends, Collections.nCopies(appends.size(), outcome), Optional.empty()));
+        core.step(
+                now,
+                new ShardEvent.AppendsAnswered(
+                        at(n), appends, Collections.nCopies(appends.size(), outcome), Optional.empty()));
     }
 
     private void pass(long nanos) {

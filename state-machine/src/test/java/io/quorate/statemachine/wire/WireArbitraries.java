@@ -1,6 +1,5 @@
 package io.quorate.statemachine.wire;
 
-import io.quorate.wal.log.Ordering;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
@@ -13,6 +12,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
@@ -143,7 +143,8 @@ public final class WireArbitraries extends DomainContextBase {
                                 shard(),
                                 consistency(),
                                 timeout,
-                                bytes().list().ofMinSize(1).ofMaxSize(8), life().optional())
+                                bytes().list().ofMinSize(1).ofMaxSize(8),
+                                life().optional())
                         .as(ClientRequest.QueryGroup::new),
                 Combinators.combine(id(), shard()).as(ClientRequest.Locate::new),
                 id().map(ClientRequest.Ping::new));

@@ -66,6 +66,11 @@ public final class Quorate implements SystemUnderTest {
             settings.put("consensus", consensus.engine());
             settings.putAll(consensus.options());
         }
+        if (consensus.isMultiMaster()) {
+            settings.put("consistency", "eventual");
+            settings.put("concern", "one");
+            settings.put("writers", "spread over all replicas");
+        }
         return settings;
     }
 
@@ -81,7 +86,7 @@ public final class Quorate implements SystemUnderTest {
             ClusterAdmin admin = new ClusterAdmin(nodes.addresses(SERVERS), Optional.empty(), PATIENCE, log::info);
             admin.init(SERVERS);
             createShards(nodes.addresses(SERVERS));
-            return new RunningQuorate(nodes, SERVERS, admin, setup);
+            return new RunningQuorate(nodes, SERVERS, admin, setup, consensus.isMultiMaster());
         } catch (IOException | InterruptedException | RuntimeException e) {
             nodes.close();
             throw e;

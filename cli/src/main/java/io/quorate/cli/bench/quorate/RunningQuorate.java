@@ -21,11 +21,13 @@ final class RunningQuorate implements RunningSystem {
     private final int servers;
     private final ClusterAdmin admin;
     private final QuorateSetup setup;
+    private final boolean multiMaster;
     /** Of all connections: each with a thread of its own would measure the switching between them. */
     private final ClientThreads threads =
             ClientThreads.of(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
-    RunningQuorate(NodeProcesses nodes, int servers, ClusterAdmin admin, QuorateSetup setup) {
+    RunningQuorate(NodeProcesses nodes, int servers, ClusterAdmin admin, QuorateSetup setup, boolean multiMaster) {
+        this.multiMaster = multiMaster;
         this.nodes = nodes;
         this.servers = servers;
         this.admin = admin;
@@ -34,6 +36,10 @@ final class RunningQuorate implements RunningSystem {
 
     @Override
     public LoadTarget connect(int index) {
+        if (multiMaster) {
+            return new SpreadTarget(
+                    nodes.addresses(servers).stream().map(address -> new QuorateTarget(List.of(address), threads, setup)).toList());
+        }
         return new QuorateTarget(nodes.addresses(servers), threads, setup);
     }
 
@@ -49,8 +55,8 @@ final class RunningQuorate implements RunningSystem {
 
     @Override
     public Optional<String> leader() {
-        if (setup.shards() > 1) {
-            return Optional.empty(); // each has its own
+        if (multiMaster || setup.shards() > 1) {
+            return Optional.empty(); // there is none, or each has its own
         }
         try {
             return Optional.of(

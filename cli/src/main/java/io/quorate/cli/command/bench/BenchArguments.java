@@ -256,7 +256,7 @@ public final class BenchArguments {
             refuse(
                     !quorate && !setup.equals(QuorateSetup.DEFAULT),
                     "--shards, --preset, --slot, --consistency and --read-from go with --system quorate");
-            List<Consensus> measured = engines.all();
+            List<Consensus> measured = kind == OperationKind.APPEND && !slot ? engines.all() : engines.withLeader();
             refuse(!quorate && !measured.equals(List.of(Consensus.RAFT)), "--consensus goes with --system quorate");
             Workload workload =
                     new Workload(kind, mode, clients, outstanding, connections, valueBytes, pack, arrivals());

@@ -36,6 +36,7 @@ import picocli.CommandLine.Mixin;
             BenchCommand.Append.class,
             BenchCommand.Read.class,
             BenchFailoverCommand.class,
+            BenchGossipCommand.class,
             BenchShipCommand.class,
             BenchRaidCommand.class,
             BenchTierCommand.class,
@@ -46,7 +47,7 @@ public final class BenchCommand extends CommandGroup {
     @Command(
             name = "append",
             description = {
-                "Measures durable appends: acknowledged when a majority has them on disk.",
+                "Measures durable appends: acknowledged when a majority has them on disk. On a gossip shard, the writers are spread over the three replicas, and each acknowledges what is on its own disk.",
                 "",
                 "Prints a table; --json prints or writes the same and more as one object, --html as a page with charts."
             },
@@ -57,6 +58,7 @@ public final class BenchCommand extends CommandGroup {
             footer = {
                 "  quorate bench append --clients 256 --baseline",
                 "  quorate bench append --clients 256 --consensus raft,paxos",
+"  quorate bench append --clients 256 --consensus raft,gossip",
                 "  quorate bench append --clients 1 --mode blocking",
                 "  quorate bench append --mode open --rate 5000 --clients 1000 --html open.html",
                 "  quorate bench append --clients 256 --connections 256",

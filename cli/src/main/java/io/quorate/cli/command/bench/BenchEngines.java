@@ -28,6 +28,15 @@ final class BenchEngines {
             description = EngineOptions.CODING_HELP)
     private Integer coding;
 
+    /** As {@link #all}, for a measurement that needs a leader or a total order. */
+    List<Consensus> withLeader() {
+        if (engines.stream().anyMatch(Consensus::isMultiMaster)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--consensus gossip has no leader, linearizable reads or slots; use 'bench append' or 'bench gossip'");
+        }
+        return all();
+    }
+
     /** Returns at least one engine. In a comparison, {@code --coding} applies to all but Raft. */
     List<Consensus> all() {
         if (engines.isEmpty() || Set.copyOf(engines).size() < engines.size()) {

@@ -95,7 +95,7 @@ final class BenchFailoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         FailoverBenchmark benchmark = benchmark();
-        List<Consensus> measured = engines.all();
+        List<Consensus> measured = engines.withLeader();
         if (measured.size() == 1) {
             FailoverReport report = measure(benchmark, measured.get(0), "failover");
             output.print(report, report.text());

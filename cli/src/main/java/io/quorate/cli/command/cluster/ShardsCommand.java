@@ -1,5 +1,6 @@
 package io.quorate.cli.command.cluster;
 
+import io.quorate.cli.command.support.ConflictOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ClusterOptions;
@@ -128,7 +129,8 @@ public final class ShardsCommand extends CommandGroup {
             footer = {
                 "  quorate shards create orders --application kv",
                 "  quorate shards create audit --application log --nodes n1,n2,n3",
-                "  quorate shards create ledger --consensus paxos"
+                "  quorate shards create ledger --consensus paxos",
+ "  quorate shards create carts --consensus gossip --conflicts siblings"
             })
     static final class Create implements Runnable {
         @Mixin
@@ -166,9 +168,12 @@ public final class ShardsCommand extends CommandGroup {
         @Mixin
         private EngineOptions engine;
 
+        @Mixin
+        private ConflictOptions conflicts;
+
         @Override
         public void run() {
-            Consensus consensus = engine.consensus();
+            Consensus consensus = conflicts.apply(engine.consensus());
             JsonNode created = cluster.admin(
                     output::progress, admin -> admin.createShard(shard, application, nodes, replicas, consensus));
             boolean existed = created.path("state").asText().equals("ACTIVE");

@@ -1,5 +1,9 @@
 package io.quorate.cli.command.data;
 
+import io.quorate.statemachine.kv.client.KvReading;
+import io.quorate.statemachine.kv.client.MultiMasterClient;
+import io.quorate.statemachine.client.ShardClient;
+import java.util.function.Supplier;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
@@ -48,7 +52,7 @@ import picocli.CommandLine.Parameters;
                     + "--value-encoding. JSON output always holds text, or Base64 in keyBase64 and valueBase64.",
             "",
             "Unless told otherwise, reads are linearizable, and a write is durable on a majority "
-                    + "when it is answered.",
+                    + "when it is answered. On a gossip shard, the first live replica of --server answers alone: reads are eventual, and the concern is one.",
             "",
             "A command that writes is a client of its own: it opens a writer session and closes it, which are entries of the log, too. "
                     + "So one put takes three LSNs; a program's client opens one session for all that it writes."
@@ -69,7 +73,9 @@ import picocli.CommandLine.Parameters;
             KvCommand.Get.class,
             KvCommand.Delete.class,
             KvCommand.Cas.class,
-            KvCommand.Scan.class
+            KvCommand.Scan.class,
+ KvExportCommand.class,
+ KvLoadCommand.class
         })
 public final class KvCommand extends CommandGroup {
     /** What they have in common. */
@@ -77,7 +83,25 @@ public final class KvCommand extends CommandGroup {
         @Mixin
         private KvEncodings encodings;
 
+        private ShardDescriptor descriptor;
+        private ShardClient handle;
+
         abstract ExitCode run(KvClient client, Output out);
+
+        private int run(ShardDescriptor found, ShardClient client) {
+            descriptor = found;
+            handle = client;
+            return run(KvClient.of(client), output()).status();
+        }
+
+        boolean isMultiMaster() {
+            return descriptor.consensus().isMultiMaster();
+        }
+
+        MultiMasterClient requireMultiMaster() {
+            ShardKinds.requireMultiMaster(descriptor, "it has no conflicts; use 'quorate kv cas' for a change that depends on the value");
+            return MultiMasterClient.of(handle);
+        }
 
         KvEncodings encodings() {
             return encodings;
@@ -113,7 +137,7 @@ public final class KvCommand extends CommandGroup {
             }
             check(found);
             try (QuorateClient client = cluster().client(found)) {
-                return run(KvClient.of(client.shard(shard())), output()).status();
+                return run(found, client.shard(shard()));
             }
         }
 
@@ -126,8 +150,9 @@ public final class KvCommand extends CommandGroup {
                 } catch (ReadUnavailableException e) {
                     throw e.reason() == RejectReason.UNKNOWN_SHARD ? unknown : e;
                 }
-                check(cluster().find(output()::progress, router.at(key).id()));
-                return run(KvClient.of(router.at(key)), output()).status();
+                ShardDescriptor found = cluster().find(output()::progress, router.at(key).id());
+                check(found);
+                return run(found, router.at(key));
             }
         }
     }
@@ -142,6 +167,10 @@ public final class KvCommand extends CommandGroup {
 
         KvClient writer(KvClient client) {
             return write.apply(client);
+        }
+
+        MultiMasterClient multiMasterWriter() {
+            return write.apply(requireMultiMaster());
         }
 
         Bytes key() {
@@ -198,6 +227,9 @@ public final class KvCommand extends CommandGroup {
             })
     static final class Get extends OnShard {
         @Mixin
+        private TokenOption token;
+
+        @Mixin
         private ReadOptions read;
 
         @Parameters(index = "1", paramLabel = "KEY", converter = Converters.Text.class, description = "The key.")
@@ -211,9 +243,14 @@ public final class KvCommand extends CommandGroup {
         @Override
         ExitCode run(KvClient client, Output out) {
             Bytes wanted = routedBy().orElseThrow();
-            KvEntry entry = read.apply(client)
-                    .get(wanted)
-                    .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no key " + quoted(wanted)));
+            Supplier<CommandFailure> absent = () -> new CommandFailure(ExitCode.NOT_FOUND, "no key " + quoted(wanted));
+            if (isMultiMaster()) {
+                KvReading reading = token.apply(read.apply(requireMultiMaster())).read(wanted);
+                new ItemPrinter(encodings(), out).print(reading.item().orElseThrow(absent), reading.token());
+                return ExitCode.OK;
+            }
+            token.requireAbsent();
+            KvEntry entry = read.apply(client).get(wanted).orElseThrow(absent);
             Encoding encoding = encodings().values();
             if (out.json() || encoding != Encoding.TEXT) {
                 out.print(json(entry), encoding.field(entry.value()));
@@ -320,6 +357,9 @@ public final class KvCommand extends CommandGroup {
             footer = {"  quorate kv scan orders --prefix k --limit 100", "  quorate kv scan orders --json"})
     static final class Scan extends OnShard {
         @Mixin
+        private TokenOption token;
+
+        @Mixin
         private ReadOptions read;
 
         @Option(
@@ -339,6 +379,11 @@ public final class KvCommand extends CommandGroup {
 
         @Override
         ExitCode run(KvClient client, Output out) {
+            if (isMultiMaster()) {
+                return new ItemPrinter(encodings(), out)
+                        .list(token.apply(read.apply(requireMultiMaster())), encodings().key("--prefix", prefix), limit, false);
+            }
+            token.requireAbsent();
             KvClient reader = read.apply(client);
             Optional<KvQuery.Range> rest =
                     Optional.of(KvQuery.prefix(encodings().key("--prefix", prefix)));

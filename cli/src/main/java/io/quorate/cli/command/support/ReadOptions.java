@@ -1,5 +1,6 @@
 package io.quorate.cli.command.support;
 
+import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.cli.node.DurationText;
 import io.quorate.cli.setting.Keywords;
 import io.quorate.statemachine.client.ReadPreference;
@@ -16,11 +17,10 @@ public final class ReadOptions {
     @Option(
             names = "--consistency",
             paramLabel = "LEVEL",
-            defaultValue = "linearizable",
             converter = ConsistencyConverter.class,
             description =
                     "linearizable: all that was acknowledged before; bounded=2s: at most that old; session=LSN: at least up to "
-                            + "that entry; eventual: some earlier state. Default: ${DEFAULT-VALUE}")
+                            + "that entry; eventual: some earlier state. Default: linearizable; eventual on a gossip shard")
     private ReadConsistency consistency;
 
     @Option(
@@ -33,7 +33,7 @@ public final class ReadOptions {
     private ReadPreference preference;
 
     public ReadConsistency consistency() {
-        return consistency;
+        return consistency == null ? ReadConsistency.LINEARIZABLE : consistency;
     }
 
     public ReadPreference preference() {
@@ -41,7 +41,18 @@ public final class ReadOptions {
     }
 
     public KvClient apply(KvClient client) {
-        return client.withConsistency(consistency).withPreference(preference);
+        return client.withConsistency(consistency()).withPreference(preference);
+    }
+
+    /** @throws CommandFailure if the consistency needs a total order */
+    public MultiMasterClient apply(MultiMasterClient client) {
+        if (consistency != null && !consistency.equals(ReadConsistency.EVENTUAL)) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "linearizable, bounded and session=LSN reads need a total order, which a gossip shard does not have;"
+                            + " use --token to read your own writes, or a Raft shard");
+        }
+        return client.withPreference(preference);
     }
 
     /** Reads {@code linearizable}, {@code eventual}, {@code bounded=500ms}, {@code session=42}. */

@@ -31,6 +31,15 @@ public final class ShardKinds {
         }
     }
 
+    /** Refuses a shard that has a leader, and says what to use there. */
+    public static void requireMultiMaster(ShardDescriptor shard, String instead) {
+        if (!shard.consensus().isMultiMaster()) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "this command is for gossip shards, and shard " + shard.shard() + " uses " + shard.consensus().engine() + ": " + instead);
+        }
+    }
+
     private static String advice(String application) {
         return switch (application) {
             case KvApplication.NAME -> "'quorate kv'";

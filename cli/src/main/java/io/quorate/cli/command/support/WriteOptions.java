@@ -1,5 +1,8 @@
 package io.quorate.cli.command.support;
 
+import io.quorate.statemachine.kv.client.KvReceipt;
+import java.util.Locale;
+import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.cli.setting.Keywords;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWritten;
@@ -17,15 +20,19 @@ public final class WriteOptions {
     @Option(
             names = "--concern",
             paramLabel = "CONCERN",
-            defaultValue = "majority",
             converter = ConcernConverter.class,
             description =
                     "one: on the leader's disk, may still be lost; majority: committed; quorum=N, all: and on the disks of so "
-                            + "many voters; exits with 7 where that did not come about in time. Default: ${DEFAULT-VALUE}")
+                            + "many voters; exits with 7 where that did not come about in time. Default: majority; one on a gossip shard")
     private WriteConcern concern;
 
     public KvClient apply(KvClient client) {
-        return client.withConcern(concern);
+        return concern == null ? client : client.withConcern(concern);
+    }
+
+    /** Applies the concern, if one was given. */
+    public MultiMasterClient apply(MultiMasterClient client) {
+        return concern == null ? client : client.withConcern(concern);
     }
 
     /** Prints what became of a write. */
@@ -35,8 +42,22 @@ public final class WriteOptions {
         json.put("lsn", written.lsn().map(lsn -> (Object) lsn.value()).orElse(null));
         json.put("missing", missing);
         String place = written.lsn().map(lsn -> "lsn " + lsn).orElse("on the leader's disk, may still be lost");
+        if (written.receipt().isPresent()) {
+            KvReceipt receipt = written.receipt().get();
+            json.put("replica", receipt.replica().value());
+            json.put("concern", text(receipt.concern()));
+            json.put("token", receipt.token().toString());
+            place = "on " + receipt.replica() + ", concern " + text(receipt.concern()) + ", token " + receipt.token();
+        }
         out.print(json, missing.isEmpty() ? place : place + ", committed, but not yet on " + missing);
         return missing.isEmpty() ? ExitCode.OK : ExitCode.PARTLY;
+    }
+
+    private static String text(WriteConcern concern) {
+        if (concern instanceof WriteConcern.Quorum quorum) {
+            return "quorum=" + quorum.n();
+        }
+        return concern.getClass().getSimpleName().toLowerCase(Locale.ROOT);
     }
 
     /** Reads {@code one}, {@code majority}, {@code all}, {@code quorum=2}. */

@@ -129,7 +129,9 @@ public class Append {
         session = newSession;
         sequence = newSequence;
         sessionless = kind == EntryKind.USER && writer.equals(WriterId.NONE);
-        record = sessionless ? LogRecord.sessionless(kind, command) : LogRecord.of(kind, writer, newSequence, lowWater, command);
+        record = sessionless
+                ? LogRecord.sessionless(kind, command)
+                : LogRecord.of(kind, writer, newSequence, lowWater, command);
     }
 
     /** Whether the shard recognises a second attempt, so that one may follow an attempt whose outcome is unknown. */

@@ -1,10 +1,10 @@
 package io.quorate.statemachine.client.core;
 
-import io.quorate.wal.log.Ordering;
 import io.quorate.statemachine.wire.LeaderHint;
 import io.quorate.statemachine.wire.ServerResponse.Location;
 import io.quorate.topology.Peer;
 import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -225,7 +225,8 @@ final class LeaderSearch {
     /** Takes over what an answer says of peers; false if one of them was not known. */
     private boolean learn(Location location) {
         boolean serves = location.self().isPresent();
-        if (serves && (location.epoch() >= peersEpoch || location.leads() || location.ordering() == Ordering.PER_ORIGIN)) {
+        if (serves
+                && (location.epoch() >= peersEpoch || location.leads() || location.ordering() == Ordering.PER_ORIGIN)) {
             peers = location.peers();
             peersEpoch = location.epoch();
             forgetStrangers();

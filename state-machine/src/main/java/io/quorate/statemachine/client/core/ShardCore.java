@@ -1,6 +1,5 @@
 package io.quorate.statemachine.client.core;
 
-import java.util.UUID;
 import io.quorate.statemachine.client.core.ShardEvent.AppendsAnswered;
 import io.quorate.statemachine.client.core.ShardEvent.Asked;
 import io.quorate.statemachine.client.core.ShardEvent.Closed;
@@ -18,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**

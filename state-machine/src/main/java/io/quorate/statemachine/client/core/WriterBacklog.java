@@ -273,8 +273,9 @@ final class WriterBacklog {
         if (!append.isRepeatable() && !append.hasOpenAttempt() && append.mayBeLogged()) {
             end.accept(
                     append,
-                    new Indeterminate("the connection to the replica was lost before it answered, and a multi-master shard"
-                            + " would apply a repeated write twice"));
+                    new Indeterminate(
+                            "the connection to the replica was lost before it answered, and a multi-master shard"
+                                    + " would apply a repeated write twice"));
         } else if (isInSession(append)) {
             if (!append.isLatestOpen()) {
                 sendAgain(append);

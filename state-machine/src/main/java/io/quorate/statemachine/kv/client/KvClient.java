@@ -1,7 +1,5 @@
 package io.quorate.statemachine.kv.client;
 
-import io.quorate.wal.merge.MergeRead;
-import io.quorate.wal.merge.MergeQuery;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
@@ -17,6 +15,8 @@ import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.merge.MergeQuery;
+import io.quorate.wal.merge.MergeRead;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,12 @@ public final class KvClient {
     private final ReadPreference preference;
     private final SessionToken token;
 
-    private KvClient(ShardClient shard, Optional<WriteConcern> concern, Optional<ReadConsistency> consistency, ReadPreference preference, SessionToken token) {
+    private KvClient(
+            ShardClient shard,
+            Optional<WriteConcern> concern,
+            Optional<ReadConsistency> consistency,
+            ReadPreference preference,
+            SessionToken token) {
         this.token = Objects.requireNonNull(token, "token");
         this.shard = Objects.requireNonNull(shard, "shard");
         this.concern = Objects.requireNonNull(concern, "concern");
@@ -188,8 +193,7 @@ public final class KvClient {
         checkLimit(limit);
         long deadlineNanos = deadline();
         while (true) {
-            KvResult.Page page =
-                    (KvResult.Page) queryAndWait(atMost(rest, limit - found.size()), left(deadlineNanos));
+            KvResult.Page page = (KvResult.Page) queryAndWait(atMost(rest, limit - found.size()), left(deadlineNanos));
             found.addAll(page.entries());
             if (page.next().isEmpty() || found.size() >= limit) {
                 return List.copyOf(found);
@@ -229,11 +233,15 @@ public final class KvClient {
     }
 
     private CompletableFuture<AppendOutcome> append(KvCommand command, Optional<WriteConcern> wanted) {
-        return wanted.isPresent() ? shard.append(command.encode(), wanted.get(), timeout()) : shard.append(command.encode());
+        return wanted.isPresent()
+                ? shard.append(command.encode(), wanted.get(), timeout())
+                : shard.append(command.encode());
     }
 
     private AppendOutcome appendAndWait(KvCommand command, Optional<WriteConcern> wanted) {
-        return wanted.isPresent() ? shard.appendAndWait(command.encode(), wanted.get(), timeout()) : shard.appendAndWait(command.encode());
+        return wanted.isPresent()
+                ? shard.appendAndWait(command.encode(), wanted.get(), timeout())
+                : shard.appendAndWait(command.encode());
     }
 
     private Duration timeout() {
@@ -248,9 +256,10 @@ public final class KvClient {
     }
 
     private KvResult queryAndWait(KvQuery query, Duration timeout) {
-        return decode(consistency.isPresent()
-                ? shard.queryAndWait(encode(query), consistency.get(), preference, timeout)
-                : shard.queryAndWait(encode(query), preference, timeout));
+        return decode(
+                consistency.isPresent()
+                        ? shard.queryAndWait(encode(query), consistency.get(), preference, timeout)
+                        : shard.queryAndWait(encode(query), preference, timeout));
     }
 
     /** Only a multi-master shard gives out tokens, so a query with one can use that shard's own format. */
@@ -265,7 +274,9 @@ public final class KvClient {
     }
 
     private static KvResult decode(QueryResult result) {
-        return MergeAnswers.isMergeResult(result.value()) ? MergeAnswers.plain(result.value()) : KvResult.decode(result.value());
+        return MergeAnswers.isMergeResult(result.value())
+                ? MergeAnswers.plain(result.value())
+                : KvResult.decode(result.value());
     }
 
     private KvWritten written(AppendOutcome outcome) {

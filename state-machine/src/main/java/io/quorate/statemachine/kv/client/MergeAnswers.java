@@ -33,20 +33,27 @@ final class MergeAnswers {
     }
 
     static KvWritten written(Committed committed, WriteConcern concern) {
-        Origin origin = ((MergeResult.Written) MergeResult.decode(committed.result().value())).origin();
-        SessionToken token = new SessionToken(VersionVector.of(new Dot(origin, committed.lsn().value())));
+        Origin origin =
+                ((MergeResult.Written) MergeResult.decode(committed.result().value())).origin();
+        SessionToken token = new SessionToken(
+                VersionVector.of(new Dot(origin, committed.lsn().value())));
         return new KvWritten(
-                Optional.empty(), committed.missing(), Optional.of(new KvReceipt(origin.peer().node(), concern, token)));
+                Optional.empty(),
+                committed.missing(),
+                Optional.of(new KvReceipt(origin.peer().node(), concern, token)));
     }
 
     static KvReading reading(Bytes result) {
         MergeResult decoded = MergeResult.decode(result);
         if (decoded instanceof MergeResult.Found found) {
             return new KvReading(
-                    found.state().stream().map(MergeAnswers::item).toList(), Optional.empty(), new SessionToken(found.applied()));
+                    found.state().stream().map(MergeAnswers::item).toList(),
+                    Optional.empty(),
+                    new SessionToken(found.applied()));
         }
         MergeResult.Page page = (MergeResult.Page) decoded;
-        return new KvReading(page.states().stream().map(MergeAnswers::item).toList(), page.next(), new SessionToken(page.applied()));
+        return new KvReading(
+                page.states().stream().map(MergeAnswers::item).toList(), page.next(), new SessionToken(page.applied()));
     }
 
     private static KvItem item(KeyState state) {
@@ -56,10 +63,18 @@ final class MergeAnswers {
                         sibling.dot().origin().peer().node(),
                         Instant.ofEpochMilli(KeyState.timeMillis(sibling.stamp())),
                         sibling.stamp()))
-                .sorted(Comparator.comparingLong(KvItem.Version::version).thenComparing(version -> version.replica().value()).reversed())
+                .sorted(Comparator.comparingLong(KvItem.Version::version)
+                        .thenComparing(version -> version.replica().value())
+                        .reversed())
                 .toList();
         return new KvItem(
-                state.key(), values, state.counter(), state.set(), state.map(), new SessionToken(state.context()), state.inConflict());
+                state.key(),
+                values,
+                state.counter(),
+                state.set(),
+                state.map(),
+                new SessionToken(state.context()),
+                state.inConflict());
     }
 
     /** Keeps the newest plain value of each key. */
@@ -69,10 +84,13 @@ final class MergeAnswers {
             return new KvResult.Found(found.state().flatMap(MergeAnswers::entry));
         }
         MergeResult.Page page = (MergeResult.Page) decoded;
-        return new KvResult.Page(page.states().stream().flatMap(state -> entry(state).stream()).toList(), page.next());
+        return new KvResult.Page(
+                page.states().stream().flatMap(state -> entry(state).stream()).toList(), page.next());
     }
 
     private static Optional<KvEntry> entry(KeyState state) {
-        return item(state).values().stream().findFirst().map(newest -> new KvEntry(state.key(), newest.value(), newest.version()));
+        return item(state).values().stream()
+                .findFirst()
+                .map(newest -> new KvEntry(state.key(), newest.value(), newest.version()));
     }
 }

@@ -185,6 +185,7 @@ public final class MultiMasterClient {
     }
 
     private Bytes ask(MergeQuery query) {
-        return shard.queryAndWait(new MergeRead(token.vector(), query).encode(), ReadConsistency.EVENTUAL, preference).value();
+        return shard.queryAndWait(new MergeRead(token.vector(), query).encode(), ReadConsistency.EVENTUAL, preference)
+                .value();
     }
 }

@@ -42,7 +42,8 @@ public final class SessionToken {
                 return token;
             });
         } catch (IllegalArgumentException | CorruptFormatException malformed) {
-            throw new IllegalArgumentException("'" + text + "' is not a session token; copy the whole token", malformed);
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a session token; copy the whole token", malformed);
         }
     }
 
@@ -76,6 +77,8 @@ public final class SessionToken {
     public String toString() {
         Encoder out = new Encoder().u8(VERSION);
         vector.writeTo(out);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(out.number(checksum()).toBytes().toArray());
+        return Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(out.number(checksum()).toBytes().toArray());
     }
 }

@@ -1,0 +1,67 @@
+package io.quorate.cli.command.bench;
+
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import io.quorate.cli.command.support.Converters;
+import java.time.Duration;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.bench.quorate.GossipBenchmark;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import io.quorate.cli.command.support.Output;
+import io.quorate.cli.process.ProcessCluster;
+
+/** Convergence of a multi-master shard. */
+@Command(
+        name = "gossip",
+        description = {
+            "Measures how soon the writes of a gossip shard are visible everywhere, and how fast a returning replica catches up.",
+            "",
+            "Writes to three node processes at once, first as fast as they answer, then at half that rate while probes are timed. Then"
+                    + " it kills one node, writes a backlog to the other two, and starts the node again."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {"  quorate bench gossip", "  quorate bench gossip --entries 100000 --duration 5s --json"})
+final class BenchGossipCommand implements Callable<Integer> {
+    @Mixin
+    private Output output;
+
+    @Option(
+            names = "--entries",
+            paramLabel = "N",
+            defaultValue = "1000000",
+            converter = Converters.LargeCount.class,
+            description = "The size of the backlog. Default: ${DEFAULT-VALUE} entries")
+    private int entries;
+
+    @Option(
+            names = "--value-bytes",
+            paramLabel = "BYTES",
+            defaultValue = "256",
+            converter = Converters.Size.class,
+            description = "Bytes of each value. Default: ${DEFAULT-VALUE} bytes")
+    private int valueBytes;
+
+    @Option(
+            names = "--duration",
+            paramLabel = "TIME",
+            defaultValue = "15s",
+            converter = Converters.Time.class,
+            description = "How long the warm-up and each of the two loads last. Default: ${DEFAULT-VALUE}.")
+    private Duration duration;
+
+    @Mixin
+    private BenchNodes nodes;
+
+    @Override
+    public Integer call() {
+        GossipBenchmark benchmark = new GossipBenchmark(entries, valueBytes, duration, output::progress);
+        GossipBenchmark.Report report = BenchNodes.measure(
+                () -> benchmark.run(ProcessCluster.open(nodes.directory("gossip"), nodes.keep()), nodes.arguments()));
+        output.print(report, report.text());
+        return ExitCode.OK.status();
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorate.cli.command.data;
+
+import io.quorate.cli.command.support.Amount;
+import java.io.BufferedInputStream;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import io.quorate.cli.command.support.CommandFailure;
+import picocli.CommandLine.Model.CommandSpec;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.wal.merge.ExportReader;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.io.InputStream;
+import io.quorate.statemachine.kv.client.KvWriteException;
+import java.util.Map;
+import picocli.CommandLine.Mixin;
+import io.quorate.statemachine.kv.client.MultiMasterClient;
+import io.quorate.cli.command.support.OnOneShard;
+import picocli.CommandLine.Option;
+import java.nio.file.Path;
+import io.quorate.statemachine.client.QuorateClient;
+import java.util.Set;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.cli.command.support.ShardKinds;
+import picocli.CommandLine.Spec;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import io.quorate.cli.command.support.WriteOptions;
+
+/** Writes an export to a multi-master shard. */
+@Command(
+        name = "load",
+        description = {
+            "Writes the keys of an export to a gossip shard.",
+            "",
+            "Each key of the file replaces what the shard holds under it, and other keys stay. The whole file is checked before anything"
+                    + " is written. After a failure, repeat the command at the same replica."
+        },
+        mixinStandardHelpOptions = true,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = "  quorate kv load carts --input carts.export --concern all")
+final class KvLoadCommand extends OnOneShard implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private WriteOptions write;
+
+    @Option(names = "--input", paramLabel = "FILE", required = true, description = "What 'kv export' saved.")
+    private Path file;
+
+    @Override
+    public Integer call() throws IOException {
+        Converters.readable(spec, "--input", file);
+        ShardDescriptor found = cluster().find(output()::progress, shard());
+        ShardKinds.requireMultiMaster(found, "use 'quorate restore' to restore an archive");
+        verify();
+        try (QuorateClient client = cluster().client(found);
+                InputStream in = open()) {
+            MultiMasterClient.Loaded loaded = write.apply(MultiMasterClient.of(client.shard(shard()))).load(in);
+            Set<String> missing = new TreeSet<>(loaded.missing());
+            output().print(
+                    new TreeMap<>(Map.of("keys", loaded.keys(), "missing", missing)),
+                    "loaded " + Amount.entries(loaded.keys()) + (missing.isEmpty() ? "" : ", but they are not yet on " + missing));
+            return (missing.isEmpty() ? ExitCode.OK : ExitCode.PARTLY).status();
+        } catch (KvWriteException e) {
+            throw new CommandFailure(ExitCode.FAILED, "a key was not loaded, and others may have been: " + e.getMessage(), e);
+        }
+    }
+
+    private void verify() throws IOException {
+        try (InputStream in = open()) {
+            ExportReader reader = new ExportReader(in);
+            long keys = 0;
+            while (reader.next().isPresent()) {
+                keys++;
+            }
+            output().progress(file + " is intact, with " + Amount.entries(keys));
+        } catch (CorruptFormatException e) {
+            throw new CommandFailure(ExitCode.USAGE, "--input: " + e.getMessage() + "; nothing was loaded", e);
+        }
+    }
+
+    private InputStream open() throws IOException {
+        return new BufferedInputStream(Files.newInputStream(file));
+    }
+}
