@@ -1,6 +1,5 @@
 package io.quorate.cli.command;
 
-import io.quorate.cli.demo.GossipDemo;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
@@ -9,6 +8,7 @@ import io.quorate.cli.command.support.Output;
 import io.quorate.cli.demo.Demo;
 import io.quorate.cli.demo.DemoInputs;
 import io.quorate.cli.demo.DemoReport;
+import io.quorate.cli.demo.GossipDemo;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -85,7 +85,8 @@ final class DemoCommand implements Callable<Integer> {
             }
             Demo demo = new Demo(entries(), engine.consensus(), output::progress);
             ProcessCluster processes = place.open();
-            DemoReport report = demo.run(processes, timeout == null ? Duration.ofSeconds(50) : timeout, place.kept(processes));
+            DemoReport report =
+                    demo.run(processes, timeout == null ? Duration.ofSeconds(50) : timeout, place.kept(processes));
             output.print(report, text(report));
             return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
         } catch (InterruptedException e) {
@@ -99,8 +100,8 @@ final class DemoCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--input and --coding do not go with --consensus gossip");
         }
         ProcessCluster processes = place.open();
-        GossipDemo.Report report =
-                new GossipDemo(output::progress).run(processes, timeout == null ? Duration.ofMinutes(2) : timeout, place.kept(processes));
+        GossipDemo.Report report = new GossipDemo(output::progress)
+                .run(processes, timeout == null ? Duration.ofMinutes(2) : timeout, place.kept(processes));
         output.print(report, report.text());
         return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
     }

@@ -1,7 +1,5 @@
 package io.quorate.cli.command;
 
-import io.quorate.cli.command.data.ConflictsCommand;
-import io.quorate.cli.command.data.CrdtCommand;
 import io.quorate.cli.command.bench.BenchCommand;
 import io.quorate.cli.command.cluster.InitCommand;
 import io.quorate.cli.command.cluster.LeaderCommand;
@@ -13,6 +11,8 @@ import io.quorate.cli.command.cluster.ShardsCommand;
 import io.quorate.cli.command.cluster.SnapshotCommand;
 import io.quorate.cli.command.cluster.StatusCommand;
 import io.quorate.cli.command.cluster.TopologyCommand;
+import io.quorate.cli.command.data.ConflictsCommand;
+import io.quorate.cli.command.data.CrdtCommand;
 import io.quorate.cli.command.data.KvCommand;
 import io.quorate.cli.command.data.LogCommand;
 import io.quorate.cli.command.data.MirrorCommand;

@@ -1,43 +1,43 @@
 package io.quorate.cli.demo;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import io.quorate.wal.log.Bytes;
-import java.util.concurrent.Callable;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.local.NodeProcesses;
+import io.quorate.cli.local.ReplicaReads;
+import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.merge.KeyState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import io.quorate.topology.Consensus;
-import java.util.function.Consumer;
-import io.quorate.statemachine.concurrent.DaemonThreads;
-import io.quorate.wal.io.DurableFiles;
-import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.wal.merge.KeyState;
-import io.quorate.statemachine.kv.client.KvClient;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.quorate.statemachine.kv.client.MultiMasterClient;
-import io.quorate.topology.NodeId;
-import io.quorate.cli.local.NodeProcesses;
-import java.util.Optional;
-import io.quorate.cli.process.ProcessCluster;
-import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.cli.local.ReplicaReads;
-import java.util.Set;
-import io.quorate.statemachine.client.ShardClient;
-import io.quorate.topology.ShardId;
-import io.quorate.wal.log.WriteConcern;
 
 /**
  * Demonstrates a multi-master shard on five processes. All are written to at once; one is cut off and takes writes alone; another loses
@@ -69,7 +69,14 @@ public final class GossipDemo {
      * @param equal true if every replica holds exactly these, and all have one digest
      * @param directory where the nodes' logs and data are, if they were kept
      */
-    public record Report(int acknowledged, long increments, String cutOff, String wiped, boolean equal, List<Replica> replicas, String directory) {
+    public record Report(
+            int acknowledged,
+            long increments,
+            String cutOff,
+            String wiped,
+            boolean equal,
+            List<Replica> replicas,
+            String directory) {
         public Report {
             replicas = List.copyOf(replicas);
         }
@@ -77,11 +84,13 @@ public final class GossipDemo {
         /** Returns the report for people. */
         public String text() {
             StringBuilder text = new StringBuilder(String.format(
-                    "acknowledged   %d puts, %d increments%ncut off        %s    wiped %s%n", acknowledged, increments, cutOff, wiped));
+                    "acknowledged   %d puts, %d increments%ncut off        %s    wiped %s%n",
+                    acknowledged, increments, cutOff, wiped));
             replicas.forEach(replica -> text.append(String.format(
                     "%-14s took %d puts, holds %d, counter %d, sha256 %s%n",
                     replica.node(), replica.took(), replica.found(), replica.counter(), replica.digest())));
-            return text.append(equal ? "all equal" : "NOT EQUAL: a bug; --keep leaves the nodes' logs").toString();
+            return text.append(equal ? "all equal" : "NOT EQUAL: a bug; --keep leaves the nodes' logs")
+                    .toString();
         }
     }
 
@@ -99,11 +108,13 @@ public final class GossipDemo {
     }
 
     /** Runs it, as {@link Demo#run} does. */
-    public Report run(ProcessCluster processes, Duration limit, Optional<String> kept) throws IOException, InterruptedException {
+    public Report run(ProcessCluster processes, Duration limit, Optional<String> kept)
+            throws IOException, InterruptedException {
         return LimitedRun.of(processes, limit, () -> steps(processes, limit, kept), () -> at + "'");
     }
 
-    private Report steps(ProcessCluster processes, Duration timeout, Optional<String> kept) throws IOException, InterruptedException {
+    private Report steps(ProcessCluster processes, Duration timeout, Optional<String> kept)
+            throws IOException, InterruptedException {
         try (NodeProcesses nodes = new NodeProcesses(processes, NODES, Demo.JVM_ARGS, "");
                 ClusterAdmin admin = new ClusterAdmin(nodes.addresses(3), Optional.empty(), timeout, log::info)) {
             tell("starting five nodes at " + nodes.addresses(NODES));
@@ -145,15 +156,18 @@ public final class GossipDemo {
         progress.accept(step);
     }
 
-    private void write(NodeProcesses nodes, int first, int last, Duration timeout) throws IOException, InterruptedException {
+    private void write(NodeProcesses nodes, int first, int last, Duration timeout)
+            throws IOException, InterruptedException {
         int round = ++rounds;
         List<Callable<Void>> writers = new ArrayList<>();
-        IntStream.rangeClosed(first, last).forEach(node -> writers.add(() -> {
-            try (QuorateClient client = QuorateClient.create(ClientConfig.of(nodes.address(node)).withTimeout(timeout))) {
-                write(client.shard(SHARD), node, round);
-            }
-            return null;
-        }));
+        IntStream.rangeClosed(first, last)
+                .forEach(node -> writers.add(() -> {
+                    try (QuorateClient client = QuorateClient.create(
+                            ClientConfig.of(nodes.address(node)).withTimeout(timeout))) {
+                        write(client.shard(SHARD), node, round);
+                    }
+                    return null;
+                }));
         ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("demo-writer"));
         try {
             for (Future<Void> writer : threads.invokeAll(writers)) {
@@ -185,7 +199,12 @@ public final class GossipDemo {
 
     private Report compare(NodeProcesses nodes, ClusterAdmin admin, Optional<String> kept) throws InterruptedException {
         Map<String, JsonNode> digests = admin.digests(SHARD);
-        while (digests.size() < NODES || digests.values().stream().map(digest -> digest.path("sha256").asText()).distinct().count() > 1) {
+        while (digests.size() < NODES
+                || digests.values().stream()
+                                .map(digest -> digest.path("sha256").asText())
+                                .distinct()
+                                .count()
+                        > 1) {
             LockSupport.parkNanos(POLL_NANOS);
             if (Thread.interrupted()) {
                 throw new InterruptedException();
@@ -197,14 +216,30 @@ public final class GossipDemo {
             String name = NodeProcesses.name(node);
             List<KeyState> states = ReplicaReads.all(admin, SHARD, nodes.address(node));
             long found = states.stream()
-                    .filter(state -> acknowledged.contains(state.key()) && state.value().equals(Optional.of(state.key())))
+                    .filter(state ->
+                            acknowledged.contains(state.key()) && state.value().equals(Optional.of(state.key())))
                     .count();
-            long counter = states.stream().mapToLong(state -> state.counter().orElse(0)).sum();
-            replicas.add(new Replica(name, taken.getOrDefault(name, 0), (int) found, counter, digests.get(name).path("sha256").asText()));
+            long counter = states.stream()
+                    .mapToLong(state -> state.counter().orElse(0))
+                    .sum();
+            replicas.add(new Replica(
+                    name,
+                    taken.getOrDefault(name, 0),
+                    (int) found,
+                    counter,
+                    digests.get(name).path("sha256").asText()));
         }
         boolean equal = replicas.stream()
-                .allMatch(replica -> replica.found() == acknowledged.size() && replica.counter() == increments.get() && !replica.digest().isEmpty());
+                .allMatch(replica -> replica.found() == acknowledged.size()
+                        && replica.counter() == increments.get()
+                        && !replica.digest().isEmpty());
         return new Report(
-                acknowledged.size(), increments.get(), NodeProcesses.name(CUT_OFF), NodeProcesses.name(WIPED), equal, replicas, kept.orElse(null));
+                acknowledged.size(),
+                increments.get(),
+                NodeProcesses.name(CUT_OFF),
+                NodeProcesses.name(WIPED),
+                equal,
+                replicas,
+                kept.orElse(null));
     }
 }

@@ -1,17 +1,17 @@
 package io.quorate.cli.local;
 
-import io.quorate.wal.log.Lsn;
-import java.util.ArrayList;
-import io.quorate.wal.log.Bytes;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.merge.KeyState;
-import java.util.List;
 import io.quorate.wal.merge.MergeQuery;
 import io.quorate.wal.merge.MergeRead;
 import io.quorate.wal.merge.MergeResult;
-import java.util.Optional;
-import io.quorate.topology.ShardId;
 import io.quorate.wal.merge.VersionVector;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** Reads one particular replica of a multi-master shard. A client would move to another replica if that one failed. */
 public final class ReplicaReads {
@@ -35,6 +35,7 @@ public final class ReplicaReads {
     }
 
     private static MergeResult ask(ClusterAdmin admin, ShardId shard, String address, MergeQuery query) {
-        return MergeResult.decode(admin.queryNode(address, shard, new MergeRead(VersionVector.EMPTY, query).encode(), Lsn.ZERO));
+        return MergeResult.decode(
+                admin.queryNode(address, shard, new MergeRead(VersionVector.EMPTY, query).encode(), Lsn.ZERO));
     }
 }

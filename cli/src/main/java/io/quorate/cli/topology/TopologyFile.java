@@ -1,6 +1,5 @@
 package io.quorate.cli.topology;
 
-import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.cli.setting.Keywords;
 import io.quorate.cli.setting.NumberText;
 import io.quorate.cli.yaml.ConfigException;
@@ -18,6 +17,7 @@ import io.quorate.topology.route.HashRing;
 import io.quorate.topology.route.KeyRanges;
 import io.quorate.topology.route.KeyRanges.Range;
 import io.quorate.topology.route.Route;
+import io.quorate.wal.merge.ConflictPolicy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,5 @@
 package io.quorate.cli.topology;
 
-import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
@@ -11,6 +10,7 @@ import io.quorate.topology.route.HashRing;
 import io.quorate.topology.route.KeyRanges;
 import io.quorate.topology.route.KeyRanges.Range;
 import io.quorate.topology.route.Route;
+import io.quorate.wal.merge.ConflictPolicy;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -63,7 +63,8 @@ public final class TopologyText {
             consensus.options().forEach((name, value) -> text.append(
                             name.equals(Consensus.CODING)
                                     ? "    coding: " + value
-                                    : (ConflictPolicy.OPTIONS.contains(name) ? "    " : "    # ") + name + ": " + quoted(value))
+                                    : (ConflictPolicy.OPTIONS.contains(name) ? "    " : "    # ") + name + ": "
+                                            + quoted(value))
                     .append('\n'));
         });
         for (Role role : Role.values()) {

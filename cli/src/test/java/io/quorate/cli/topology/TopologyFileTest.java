@@ -74,6 +74,16 @@ class TopologyFileTest {
     }
 
     @Test
+    void aConflictPolicyIsReadAndShown() {
+        Topology topology = parse(
+                        "shards: {a: {voters: [n1], consensus: gossip, conflicts: 'merge:Cart', max-siblings: 5}}")
+                .topology();
+        assertThat(topology.shards().get(A).consensus())
+                .contains(Consensus.GOSSIP.with("conflicts", "merge:Cart").with("max-siblings", "5"));
+        assertThat(parse(TopologyText.write(1, topology)).topology()).isEqualTo(topology);
+    }
+
+    @Test
     void jsonIsTakenToo() {
         TopologyFile file = parse("{\"shards\": {\"a\": {\"voters\": 3}}, \"routes\": {\"r\": {\"hash\": [\"a\"]}}}");
         assertThat(file.topology().shards().get(A))
@@ -102,6 +112,8 @@ class TopologyFileTest {
                 "shards: {a: {voters: 3, coding: 2}} | 'shards.a.coding': consensus engine 'raft' takes no options",
                 "shards: {a: {voters: 3, consensus: paxos, coding: 0}} | '0' is not a number from 1",
                 "shards: {a: {voters: 3, consensus: a/b}} | consensus engine 'a/b' must be",
+                "shards: {a: {voters: 3, conflicts: lww}} | only a shard with 'consensus: gossip'",
+                "shards: {a: {voters: 3, consensus: gossip, conflicts: first}} | must be lww, siblings or merge:NAME",
                 "routes: {r: a} | 'routes.r': a route has 'hash' or 'ranges' below it",
                 "routes: {r: {}} | route 'r' needs either 'hash' or 'ranges'",
                 "routes: {r: {hash: a}} | 'routes.r.hash' is a list",

@@ -1,38 +1,38 @@
 package io.quorate.cli.bench.quorate;
 
-import io.quorate.statemachine.service.AdminException;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
-import io.quorate.wal.log.Bytes;
-import io.quorate.statemachine.client.ClientConfig;
-import io.quorate.statemachine.node.ClusterAdmin;
-import java.util.Collections;
-import io.quorate.wal.log.AppendOutcome.Committed;
-import java.util.concurrent.CompletableFuture;
-import io.quorate.topology.Consensus;
-import java.util.function.Consumer;
-import java.time.Duration;
-import io.quorate.cli.node.DurationText;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import io.quorate.statemachine.kv.client.KvClient;
-import io.quorate.statemachine.kv.KvCommand;
-import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.quorate.cli.local.NodeProcesses;
-import java.util.Optional;
+import io.quorate.cli.local.ReplicaReads;
+import io.quorate.cli.node.DurationText;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
+import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.cli.local.ReplicaReads;
-import java.util.concurrent.Semaphore;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Measures the visibility delay of a multi-master shard under load, and how fast a replica that was down catches up. Used once. */
 public final class GossipBenchmark {
@@ -79,7 +79,15 @@ public final class GossipBenchmark {
                     "peak         %,d writes/s on three replicas, concern one%n"
                             + "visibility   p50 %.1f ms, p99 %.1f ms, max %.1f ms (%d probes at %,d writes/s)%n"
                             + "backlog      %,d entries written in %,d ms, healed in %,d ms including the node's start",
-                    peakPerSecond, visibleP50Millis, visibleP99Millis, visibleMaxMillis, probes, loadPerSecond, backlog, writeMillis, healMillis);
+                    peakPerSecond,
+                    visibleP50Millis,
+                    visibleP99Millis,
+                    visibleMaxMillis,
+                    probes,
+                    loadPerSecond,
+                    backlog,
+                    writeMillis,
+                    healMillis);
         }
     }
 
@@ -135,8 +143,15 @@ public final class GossipBenchmark {
         long writeNanos = System.nanoTime() - start;
         long healNanos = heal(nodes);
         return new Report(
-                Math.round(peak), Math.round(load), delays.size(), millis(delays, 0.5), millis(delays, 0.99), millis(delays, 1),
-                backlog, writeNanos / 1_000_000, healNanos / 1_000_000);
+                Math.round(peak),
+                Math.round(load),
+                delays.size(),
+                millis(delays, 0.5),
+                millis(delays, 0.99),
+                millis(delays, 1),
+                backlog,
+                writeNanos / 1_000_000,
+                healNanos / 1_000_000);
     }
 
     private long heal(NodeProcesses nodes) throws IOException, InterruptedException {
@@ -178,12 +193,14 @@ public final class GossipBenchmark {
             }
             permits.acquire();
             Bytes key = Bytes.utf8("k" + Long.remainderUnsigned(written++ * 0x9E3779B97F4A7C15L, QuorateTarget.KEYS));
-            shard((int) (sent % clients.size())).append(KvCommand.put(key, value).encode()).thenAccept(outcome -> {
-                if (!(outcome instanceof Committed)) {
-                    failed.incrementAndGet();
-                }
-                permits.release();
-            });
+            shard((int) (sent % clients.size()))
+                    .append(KvCommand.put(key, value).encode())
+                    .thenAccept(outcome -> {
+                        if (!(outcome instanceof Committed)) {
+                            failed.incrementAndGet();
+                        }
+                        permits.release();
+                    });
         }
         permits.acquire(OUTSTANDING);
         if (failed.get() > 0) {
@@ -218,15 +235,20 @@ public final class GossipBenchmark {
     }
 
     private void awaitEverywhere(Bytes marker) {
-        await(() -> IntStream.range(0, NODES).mapToObj(replica -> KvClient.of(shard(replica)).getAsync(marker)).toList().stream()
-                .allMatch(answer -> answer.join().isPresent()));
+        await(() ->
+                IntStream.range(0, NODES)
+                        .mapToObj(replica -> KvClient.of(shard(replica)).getAsync(marker))
+                        .toList()
+                        .stream()
+                        .allMatch(answer -> answer.join().isPresent()));
     }
 
     private static void await(BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - start > PATIENCE.toNanos()) {
-                throw new ProcessFailedException("a write did not reach every replica within " + DurationText.format(PATIENCE));
+                throw new ProcessFailedException(
+                        "a write did not reach every replica within " + DurationText.format(PATIENCE));
             }
             // The error stays below a hundredth of a long wait.
             LockSupport.parkNanos(Math.max(POLL_NANOS, (System.nanoTime() - start) / 100));

@@ -37,8 +37,9 @@ final class RunningQuorate implements RunningSystem {
     @Override
     public LoadTarget connect(int index) {
         if (multiMaster) {
-            return new SpreadTarget(
-                    nodes.addresses(servers).stream().map(address -> new QuorateTarget(List.of(address), threads, setup)).toList());
+            return new SpreadTarget(nodes.addresses(servers).stream()
+                    .map(address -> new QuorateTarget(List.of(address), threads, setup))
+                    .toList());
         }
         return new QuorateTarget(nodes.addresses(servers), threads, setup);
     }

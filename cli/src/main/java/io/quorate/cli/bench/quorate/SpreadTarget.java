@@ -1,8 +1,8 @@
 package io.quorate.cli.bench.quorate;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
 import io.quorate.cli.bench.system.LoadTarget;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** One client for each replica of a multi-master shard. A writer always uses the same replica. */
 record SpreadTarget(List<QuorateTarget> replicas) implements LoadTarget {

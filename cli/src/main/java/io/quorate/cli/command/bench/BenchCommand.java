@@ -58,7 +58,7 @@ public final class BenchCommand extends CommandGroup {
             footer = {
                 "  quorate bench append --clients 256 --baseline",
                 "  quorate bench append --clients 256 --consensus raft,paxos",
-"  quorate bench append --clients 256 --consensus raft,gossip",
+                "  quorate bench append --clients 256 --consensus raft,gossip",
                 "  quorate bench append --clients 1 --mode blocking",
                 "  quorate bench append --mode open --rate 5000 --clients 1000 --html open.html",
                 "  quorate bench append --clients 256 --connections 256",

@@ -32,7 +32,8 @@ final class BenchEngines {
     List<Consensus> withLeader() {
         if (engines.stream().anyMatch(Consensus::isMultiMaster)) {
             throw new CommandFailure(
-                    ExitCode.USAGE, "--consensus gossip has no leader, linearizable reads or slots; use 'bench append' or 'bench gossip'");
+                    ExitCode.USAGE,
+                    "--consensus gossip has no leader, linearizable reads or slots; use 'bench append' or 'bench gossip'");
         }
         return all();
     }

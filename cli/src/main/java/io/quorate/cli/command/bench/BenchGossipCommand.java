@@ -1,15 +1,15 @@
 package io.quorate.cli.command.bench;
 
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import io.quorate.cli.command.support.Converters;
-import java.time.Duration;
-import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.bench.quorate.GossipBenchmark;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.process.ProcessCluster;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Convergence of a multi-master shard. */
 @Command(

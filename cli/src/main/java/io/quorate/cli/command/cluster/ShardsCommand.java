@@ -1,10 +1,10 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.ConflictOptions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.ConflictOptions;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.Output;
@@ -130,7 +130,7 @@ public final class ShardsCommand extends CommandGroup {
                 "  quorate shards create orders --application kv",
                 "  quorate shards create audit --application log --nodes n1,n2,n3",
                 "  quorate shards create ledger --consensus paxos",
- "  quorate shards create carts --consensus gossip --conflicts siblings"
+                "  quorate shards create carts --consensus gossip --conflicts siblings"
             })
     static final class Create implements Runnable {
         @Mixin

@@ -1,19 +1,19 @@
 package io.quorate.cli.command.data;
 
-import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Command;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.WriteOptions;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvItem;
-import picocli.CommandLine.Mixin;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
-import picocli.CommandLine.Option;
-import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.kv.client.SessionToken;
-import io.quorate.cli.command.support.WriteOptions;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The keys of a multi-master shard that hold concurrent writes. */
 @Command(
@@ -35,7 +35,8 @@ public final class ConflictsCommand extends CommandGroup {
     /** Lists. */
     @Command(
             name = "list",
-            description = "Prints the keys that are in conflict at one replica, each with its context and all that it holds.",
+            description =
+                    "Prints the keys that are in conflict at one replica, each with its context and all that it holds.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -44,7 +45,11 @@ public final class ConflictsCommand extends CommandGroup {
         @Mixin
         private TokenOption token;
 
-        @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "", description = "Only keys that begin with it. Default: all keys")
+        @Option(
+                names = "--prefix",
+                paramLabel = "TEXT",
+                defaultValue = "",
+                description = "Only keys that begin with it. Default: all keys")
         private String prefix;
 
         @Option(
@@ -57,7 +62,8 @@ public final class ConflictsCommand extends CommandGroup {
 
         @Override
         ExitCode run(KvClient client, Output out) {
-            return new ItemPrinter(encodings(), out).list(token.apply(requireMultiMaster()), encodings().key("--prefix", prefix), limit, true);
+            return new ItemPrinter(encodings(), out)
+                    .list(token.apply(requireMultiMaster()), encodings().key("--prefix", prefix), limit, true);
         }
     }
 
@@ -72,7 +78,10 @@ public final class ConflictsCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
-            footer = {"  quorate conflicts resolve carts ann --set apples", "  quorate conflicts resolve carts visits --keep-type counter"})
+            footer = {
+                "  quorate conflicts resolve carts ann --set apples",
+                "  quorate conflicts resolve carts visits --keep-type counter"
+            })
     static final class Resolve extends KvCommand.OfWriter {
         @ArgGroup(multiplicity = "1")
         private Resolution resolution;
@@ -92,7 +101,11 @@ public final class ConflictsCommand extends CommandGroup {
             @Option(names = "--remove", required = true, description = "Remove the key.")
             private boolean remove;
 
-            @Option(names = "--keep-type", paramLabel = "TYPE", required = true, description = "Keep one of several types: value, counter, set or map.")
+            @Option(
+                    names = "--keep-type",
+                    paramLabel = "TYPE",
+                    required = true,
+                    description = "Keep one of several types: value, counter, set or map.")
             private KvItem.Type type;
         }
 

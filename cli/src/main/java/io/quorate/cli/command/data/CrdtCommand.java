@@ -1,17 +1,17 @@
 package io.quorate.cli.command.data;
 
-import io.quorate.wal.log.Bytes;
-import picocli.CommandLine.Command;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.WriteOptions;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.wal.log.Bytes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import io.quorate.cli.command.support.Output;
-import io.quorate.cli.command.support.WriteOptions;
 
 /** Counters, sets and maps of a multi-master shard. */
 @Command(
@@ -33,14 +33,20 @@ public final class CrdtCommand extends CommandGroup {
     @Command(
             name = "counter",
             description = {
-                "Adds to a counter, which starts at 0.", "", "After exit code 4 it may have counted, so repeating the command may count twice."
+                "Adds to a counter, which starts at 0.",
+                "",
+                "After exit code 4 it may have counted, so repeating the command may count twice."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
             footer = "  quorate crdt counter carts visits --by=-2")
     static final class OfCounter extends KvCommand.OfWriter {
-        @Option(names = "--by", paramLabel = "N", defaultValue = "1", description = "What to add; may be negative. Default: ${DEFAULT-VALUE} step")
+        @Option(
+                names = "--by",
+                paramLabel = "N",
+                defaultValue = "1",
+                description = "What to add; may be negative. Default: ${DEFAULT-VALUE} step")
         private long delta;
 
         @Override
@@ -58,10 +64,16 @@ public final class CrdtCommand extends CommandGroup {
             footerHeading = "%nExamples:%n",
             footer = "  quorate crdt set carts ann --add apples --add pears --drop plums")
     static final class OfSet extends KvCommand.OfWriter {
-        @Option(names = "--add", paramLabel = "ELEMENT", description = "An element to add; may be repeated. Default: none")
+        @Option(
+                names = "--add",
+                paramLabel = "ELEMENT",
+                description = "An element to add; may be repeated. Default: none")
         private List<String> add = List.of();
 
-        @Option(names = "--drop", paramLabel = "ELEMENT", description = "An element to drop; may be repeated. Default: none")
+        @Option(
+                names = "--drop",
+                paramLabel = "ELEMENT",
+                description = "An element to drop; may be repeated. Default: none")
         private List<String> drop = List.of();
 
         @Override
@@ -70,14 +82,17 @@ public final class CrdtCommand extends CommandGroup {
                 throw new CommandFailure(ExitCode.USAGE, "nothing to do: give --add or --drop");
             }
             return WriteOptions.print(
-                    multiMasterWriter().updateSet(key(), values(encodings(), "--add", add), values(encodings(), "--drop", drop)), out);
+                    multiMasterWriter()
+                            .updateSet(key(), values(encodings(), "--add", add), values(encodings(), "--drop", drop)),
+                    out);
         }
     }
 
     /** Changes a map. */
     @Command(
             name = "map",
-            description = "Sets fields of a map and drops others. Of two concurrent values for a field, the later one wins.",
+            description =
+                    "Sets fields of a map and drops others. Of two concurrent values for a field, the later one wins.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -98,8 +113,10 @@ public final class CrdtCommand extends CommandGroup {
                 throw new CommandFailure(ExitCode.USAGE, "nothing to do: give --put or --drop");
             }
             Map<Bytes, Bytes> fields = new LinkedHashMap<>();
-            put.forEach((field, value) -> fields.put(encodings().value("--put", field), encodings().value("--put", value)));
-            return WriteOptions.print(multiMasterWriter().updateMap(key(), fields, values(encodings(), "--drop", drop)), out);
+            put.forEach((field, value) ->
+                    fields.put(encodings().value("--put", field), encodings().value("--put", value)));
+            return WriteOptions.print(
+                    multiMasterWriter().updateMap(key(), fields, values(encodings(), "--drop", drop)), out);
         }
     }
 

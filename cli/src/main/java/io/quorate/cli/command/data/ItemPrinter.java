@@ -1,21 +1,21 @@
 package io.quorate.cli.command.data;
 
 import io.quorate.cli.command.support.Amount;
-import java.util.ArrayList;
-import io.quorate.wal.log.Bytes;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.JsonText;
-import io.quorate.statemachine.kv.client.KvItem;
+import io.quorate.cli.command.support.Listing;
+import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.kv.KvQuery;
+import io.quorate.statemachine.kv.client.KvItem;
 import io.quorate.statemachine.kv.client.KvReading;
+import io.quorate.statemachine.kv.client.MultiMasterClient;
+import io.quorate.statemachine.kv.client.SessionToken;
+import io.quorate.wal.log.Bytes;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import io.quorate.cli.command.support.Listing;
 import java.util.Map;
-import io.quorate.statemachine.kv.client.MultiMasterClient;
 import java.util.Optional;
-import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.kv.client.SessionToken;
 
 /** Prints the keys of a multi-master shard. */
 record ItemPrinter(KvEncodings encodings, Output out) {
@@ -46,7 +46,9 @@ record ItemPrinter(KvEncodings encodings, Output out) {
         try {
             while (rest.isPresent() && listing.size() < limit) {
                 KvQuery.Range range = rest.get().withLimit(Math.min(limit - listing.size(), KvQuery.MAX_LIMIT));
-                KvReading page = conflicts ? client.after(token).conflicts(range) : client.after(token).page(range);
+                KvReading page = conflicts
+                        ? client.after(token).conflicts(range)
+                        : client.after(token).page(range);
                 listing.add(page.items(), ItemPrinter::json, conflicts ? this::conflict : this::row);
                 rest = page.next().map(range::continueAt);
                 token = page.token();
@@ -56,7 +58,10 @@ record ItemPrinter(KvEncodings encodings, Output out) {
         }
         Map<String, Object> fields = provenance(token);
         fields.put("more", rest.isPresent());
-        listing.end(fields, "(" + (rest.isPresent() ? "more; raise --limit" : Amount.entries(listing.size())) + "; consistency eventual)");
+        listing.end(
+                fields,
+                "(" + (rest.isPresent() ? "more; raise --limit" : Amount.entries(listing.size()))
+                        + "; consistency eventual)");
         return ExitCode.OK;
     }
 
@@ -82,7 +87,9 @@ record ItemPrinter(KvEncodings encodings, Output out) {
     }
 
     private List<String> fields(KvItem item) {
-        return item.map().entrySet().stream().map(field -> text(field.getKey()) + "=" + text(field.getValue())).toList();
+        return item.map().entrySet().stream()
+                .map(field -> text(field.getKey()) + "=" + text(field.getValue()))
+                .toList();
     }
 
     private String row(KvItem item) {
@@ -92,7 +99,9 @@ record ItemPrinter(KvEncodings encodings, Output out) {
     private String conflict(KvItem item) {
         List<String> lines = new ArrayList<>();
         lines.add(encodings.keys().field(item.key()) + "\tcontext " + item.context());
-        item.values().forEach(version -> lines.add("  value\t" + text(version.value()) + "\t" + version.replica() + " " + version.time()));
+        item.values()
+                .forEach(version -> lines.add(
+                        "  value\t" + text(version.value()) + "\t" + version.replica() + " " + version.time()));
         item.counter().ifPresent(sum -> lines.add("  counter\t" + sum));
         elements(item).forEach(element -> lines.add("  set\t" + element));
         fields(item).forEach(field -> lines.add("  map\t" + field));
@@ -113,10 +122,13 @@ record ItemPrinter(KvEncodings encodings, Output out) {
         }
         item.counter().ifPresent(sum -> json.put("counter", sum));
         if (!item.set().isEmpty()) {
-            json.put("set", item.set().stream().map(element -> object("value", element)).toList());
+            json.put(
+                    "set",
+                    item.set().stream().map(element -> object("value", element)).toList());
         }
         if (!item.map().isEmpty()) {
-            json.put("map", item.map().entrySet().stream().map(ItemPrinter::json).toList());
+            json.put(
+                    "map", item.map().entrySet().stream().map(ItemPrinter::json).toList());
         }
         json.put("inConflict", item.inConflict());
         json.put("context", item.context().toString());

@@ -1,9 +1,5 @@
 package io.quorate.cli.command.data;
 
-import io.quorate.statemachine.kv.client.KvReading;
-import io.quorate.statemachine.kv.client.MultiMasterClient;
-import io.quorate.statemachine.client.ShardClient;
-import java.util.function.Supplier;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
@@ -17,13 +13,16 @@ import io.quorate.cli.command.support.ReadOptions;
 import io.quorate.cli.command.support.ShardKinds;
 import io.quorate.cli.command.support.WriteOptions;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvDecision;
+import io.quorate.statemachine.kv.client.KvReading;
 import io.quorate.statemachine.kv.client.KvWritten;
+import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.statemachine.route.Router;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
@@ -34,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,8 +74,8 @@ import picocli.CommandLine.Parameters;
             KvCommand.Delete.class,
             KvCommand.Cas.class,
             KvCommand.Scan.class,
- KvExportCommand.class,
- KvLoadCommand.class
+            KvExportCommand.class,
+            KvLoadCommand.class
         })
 public final class KvCommand extends CommandGroup {
     /** What they have in common. */
@@ -99,7 +99,8 @@ public final class KvCommand extends CommandGroup {
         }
 
         MultiMasterClient requireMultiMaster() {
-            ShardKinds.requireMultiMaster(descriptor, "it has no conflicts; use 'quorate kv cas' for a change that depends on the value");
+            ShardKinds.requireMultiMaster(
+                    descriptor, "it has no conflicts; use 'quorate kv cas' for a change that depends on the value");
             return MultiMasterClient.of(handle);
         }
 
@@ -150,7 +151,8 @@ public final class KvCommand extends CommandGroup {
                 } catch (ReadUnavailableException e) {
                     throw e.reason() == RejectReason.UNKNOWN_SHARD ? unknown : e;
                 }
-                ShardDescriptor found = cluster().find(output()::progress, router.at(key).id());
+                ShardDescriptor found =
+                        cluster().find(output()::progress, router.at(key).id());
                 check(found);
                 return run(found, router.at(key));
             }
@@ -245,7 +247,8 @@ public final class KvCommand extends CommandGroup {
             Bytes wanted = routedBy().orElseThrow();
             Supplier<CommandFailure> absent = () -> new CommandFailure(ExitCode.NOT_FOUND, "no key " + quoted(wanted));
             if (isMultiMaster()) {
-                KvReading reading = token.apply(read.apply(requireMultiMaster())).read(wanted);
+                KvReading reading =
+                        token.apply(read.apply(requireMultiMaster())).read(wanted);
                 new ItemPrinter(encodings(), out).print(reading.item().orElseThrow(absent), reading.token());
                 return ExitCode.OK;
             }
@@ -381,7 +384,11 @@ public final class KvCommand extends CommandGroup {
         ExitCode run(KvClient client, Output out) {
             if (isMultiMaster()) {
                 return new ItemPrinter(encodings(), out)
-                        .list(token.apply(read.apply(requireMultiMaster())), encodings().key("--prefix", prefix), limit, false);
+                        .list(
+                                token.apply(read.apply(requireMultiMaster())),
+                                encodings().key("--prefix", prefix),
+                                limit,
+                                false);
             }
             token.requireAbsent();
             KvClient reader = read.apply(client);

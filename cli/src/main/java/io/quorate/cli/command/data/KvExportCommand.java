@@ -1,25 +1,25 @@
 package io.quorate.cli.command.data;
 
 import io.quorate.cli.command.support.Amount;
-import java.io.BufferedOutputStream;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.cli.command.support.ExitCode;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.Map;
-import picocli.CommandLine.Mixin;
-import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.cli.command.support.OnOneShard;
-import picocli.CommandLine.Option;
-import java.io.OutputStream;
-import java.nio.file.Path;
-import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.topology.ShardDescriptor;
 import io.quorate.cli.command.support.ShardKinds;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.kv.client.MultiMasterClient;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.io.DurableFiles;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Saves a multi-master shard to a file. */
 @Command(
@@ -37,13 +37,19 @@ final class KvExportCommand extends OnOneShard implements Callable<Integer> {
     @Mixin
     private TokenOption token;
 
-    @Option(names = "--save", paramLabel = "FILE", required = true, converter = Converters.OutputFile.class, description = "The file, which must not exist.")
+    @Option(
+            names = "--save",
+            paramLabel = "FILE",
+            required = true,
+            converter = Converters.OutputFile.class,
+            description = "The file, which must not exist.")
     private Path file;
 
     @Override
     public Integer call() throws IOException {
         if (Files.exists(file)) {
-            throw new CommandFailure(ExitCode.REFUSED, "--save: " + file + " exists; an export does not replace an earlier one");
+            throw new CommandFailure(
+                    ExitCode.REFUSED, "--save: " + file + " exists; an export does not replace an earlier one");
         }
         ShardDescriptor found = cluster().find(output()::progress, shard());
         ShardKinds.requireMultiMaster(found, "use 'quorate archive' to back it up");

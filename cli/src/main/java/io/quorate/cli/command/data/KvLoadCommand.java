@@ -1,33 +1,33 @@
 package io.quorate.cli.command.data;
 
 import io.quorate.cli.command.support.Amount;
-import java.io.BufferedInputStream;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
 import io.quorate.cli.command.support.CommandFailure;
-import picocli.CommandLine.Model.CommandSpec;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.ShardKinds;
+import io.quorate.cli.command.support.WriteOptions;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.kv.client.KvWriteException;
+import io.quorate.statemachine.kv.client.MultiMasterClient;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.merge.ExportReader;
-import java.nio.file.Files;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import io.quorate.statemachine.kv.client.KvWriteException;
-import java.util.Map;
-import picocli.CommandLine.Mixin;
-import io.quorate.statemachine.kv.client.MultiMasterClient;
-import io.quorate.cli.command.support.OnOneShard;
-import picocli.CommandLine.Option;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import io.quorate.statemachine.client.QuorateClient;
+import java.util.Map;
 import java.util.Set;
-import io.quorate.topology.ShardDescriptor;
-import io.quorate.cli.command.support.ShardKinds;
-import picocli.CommandLine.Spec;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.quorate.cli.command.support.WriteOptions;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Writes an export to a multi-master shard. */
 @Command(
@@ -60,14 +60,17 @@ final class KvLoadCommand extends OnOneShard implements Callable<Integer> {
         verify();
         try (QuorateClient client = cluster().client(found);
                 InputStream in = open()) {
-            MultiMasterClient.Loaded loaded = write.apply(MultiMasterClient.of(client.shard(shard()))).load(in);
+            MultiMasterClient.Loaded loaded =
+                    write.apply(MultiMasterClient.of(client.shard(shard()))).load(in);
             Set<String> missing = new TreeSet<>(loaded.missing());
             output().print(
-                    new TreeMap<>(Map.of("keys", loaded.keys(), "missing", missing)),
-                    "loaded " + Amount.entries(loaded.keys()) + (missing.isEmpty() ? "" : ", but they are not yet on " + missing));
+                            new TreeMap<>(Map.of("keys", loaded.keys(), "missing", missing)),
+                            "loaded " + Amount.entries(loaded.keys())
+                                    + (missing.isEmpty() ? "" : ", but they are not yet on " + missing));
             return (missing.isEmpty() ? ExitCode.OK : ExitCode.PARTLY).status();
         } catch (KvWriteException e) {
-            throw new CommandFailure(ExitCode.FAILED, "a key was not loaded, and others may have been: " + e.getMessage(), e);
+            throw new CommandFailure(
+                    ExitCode.FAILED, "a key was not loaded, and others may have been: " + e.getMessage(), e);
         }
     }
 

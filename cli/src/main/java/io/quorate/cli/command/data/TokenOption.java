@@ -2,11 +2,11 @@ package io.quorate.cli.command.data;
 
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
-import picocli.CommandLine.ITypeConverter;
-import java.util.List;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
-import picocli.CommandLine.Option;
 import io.quorate.statemachine.kv.client.SessionToken;
+import java.util.List;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** The session token of a read. A mixin. */
@@ -15,8 +15,9 @@ final class TokenOption {
             names = "--token",
             paramLabel = "TOKEN",
             converter = Parser.class,
-            description = "Gossip shards: also see the writes of this token, which an earlier command printed; may be repeated."
-                    + " Default: none")
+            description =
+                    "Gossip shards: also see the writes of this token, which an earlier command printed; may be repeated."
+                            + " Default: none")
     private List<SessionToken> tokens = List.of();
 
     MultiMasterClient apply(MultiMasterClient client) {
@@ -26,7 +27,8 @@ final class TokenOption {
     /** Refuses a token for a shard that has a leader. */
     void requireAbsent() {
         if (!tokens.isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, "--token is for gossip shards; use --consistency session=LSN on this one");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--token is for gossip shards; use --consistency session=LSN on this one");
         }
     }
 

@@ -1,13 +1,13 @@
 package io.quorate.cli.command.support;
 
-import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.topology.Consensus;
+import io.quorate.wal.merge.ConflictPolicy;
 import java.time.Duration;
-import picocli.CommandLine.ITypeConverter;
 import java.util.Map;
-import picocli.CommandLine.Option;
 import java.util.Optional;
 import java.util.TreeMap;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** The conflict policy of a new multi-master shard. A mixin. */
@@ -16,8 +16,9 @@ public final class ConflictOptions {
             names = "--conflicts",
             paramLabel = "POLICY",
             converter = Rule.class,
-            description = "What a gossip shard does with concurrent puts: lww (the last writer wins), siblings (keeps them all) or"
-                    + " merge:NAME (your merge function). Default: lww")
+            description =
+                    "What a gossip shard does with concurrent puts: lww (the last writer wins), siblings (keeps them all) or"
+                            + " merge:NAME (your merge function). Default: lww")
     private String rule;
 
     @Option(
@@ -43,10 +44,12 @@ public final class ConflictOptions {
         Map<String, String> options = new TreeMap<>(engine.options());
         Optional.ofNullable(rule).ifPresent(given -> options.put(ConflictPolicy.CONFLICTS, given));
         Optional.ofNullable(maxSiblings).ifPresent(given -> options.put(ConflictPolicy.MAX_SIBLINGS, given.toString()));
-        Optional.ofNullable(maxDrift).ifPresent(given -> options.put(ConflictPolicy.MAX_DRIFT_MS, Long.toString(given.toMillis())));
+        Optional.ofNullable(maxDrift)
+                .ifPresent(given -> options.put(ConflictPolicy.MAX_DRIFT_MS, Long.toString(given.toMillis())));
         if (!engine.isMultiMaster()) {
             if (!options.equals(engine.options())) {
-                throw new CommandFailure(ExitCode.USAGE, "--conflicts, --max-siblings and --max-drift need --consensus gossip");
+                throw new CommandFailure(
+                        ExitCode.USAGE, "--conflicts, --max-siblings and --max-drift need --consensus gossip");
             }
             return engine;
         }

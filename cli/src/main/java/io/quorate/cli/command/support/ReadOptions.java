@@ -1,10 +1,10 @@
 package io.quorate.cli.command.support;
 
-import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.cli.node.DurationText;
 import io.quorate.cli.setting.Keywords;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import java.time.Duration;

@@ -36,7 +36,8 @@ public final class ShardKinds {
         if (!shard.consensus().isMultiMaster()) {
             throw new CommandFailure(
                     ExitCode.USAGE,
-                    "this command is for gossip shards, and shard " + shard.shard() + " uses " + shard.consensus().engine() + ": " + instead);
+                    "this command is for gossip shards, and shard " + shard.shard() + " uses "
+                            + shard.consensus().engine() + ": " + instead);
         }
     }
 

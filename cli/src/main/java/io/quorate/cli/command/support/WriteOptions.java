@@ -1,13 +1,13 @@
 package io.quorate.cli.command.support;
 
-import io.quorate.statemachine.kv.client.KvReceipt;
-import java.util.Locale;
-import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.cli.setting.Keywords;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.kv.client.KvReceipt;
 import io.quorate.statemachine.kv.client.KvWritten;
+import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.wal.log.WriteConcern;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
