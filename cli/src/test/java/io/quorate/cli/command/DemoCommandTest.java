@@ -47,6 +47,30 @@ class DemoCommandTest {
 
     @Tag("integration")
     @Test
+    void fiveGossipReplicasEndEqualAfterAPartitionAndAWipedDisk() throws Exception {
+        Set<Long> before = children();
+        CommandRun run = CommandRun.of(
+                "demo",
+                "--consensus",
+                "gossip",
+                "--json",
+                "--timeout",
+                PATIENCE,
+                "--directory",
+                "" + directory.resolve("demo"));
+        assertThat(run.status()).as(run.toString()).isZero();
+        JsonNode report = CommandCluster.ONE_OBJECT.readTree(run.out());
+        assertThat(report.path("acknowledged").asInt()).isEqualTo(3000);
+        assertThat(report.path("replicas")).hasSize(5).allSatisfy(replica -> {
+            assertThat(replica.path("took").asInt()).isPositive();
+            assertThat(replica.path("found").asInt()).isEqualTo(3000);
+            assertThat(replica.path("counter").asInt()).isEqualTo(15);
+        });
+        assertThat(children()).isSubsetOf(before);
+    }
+
+    @Tag("integration")
+    @Test
     void everythingIsEqualAndNothingIsLeftBehind() throws Exception {
         Set<Long> before = children();
         Path place = directory.resolve("demo");

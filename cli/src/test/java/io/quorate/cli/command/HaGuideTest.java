@@ -60,6 +60,21 @@ class HaGuideTest {
     }
 
     @Test
+    void multiMasterTakesWritesAtItsLastNode() throws Exception {
+        try (ManualShell shell = new ManualShell(directory, "/tmp/ha")) {
+            List<CommandRun> runs = setUp(shell, "### Multi-master", 3, "cluster.yaml");
+            await().atMost(TwoClusters.PATIENCE).untilAsserted(() -> assertThat(shell.quorate("kv get carts visits"))
+                    .isEqualTo("3"));
+            assertThat(runs.get(2).out()).contains("concern all");
+
+            shell.stop("n1", "n2");
+
+            assertThat(shell.quorate("crdt counter carts visits --by 4")).startsWith("on n3, concern one");
+            assertThat(shell.quorate("kv get carts visits")).isEqualTo("7");
+        }
+    }
+
+    @Test
     void theStandbyTakesOverWhenThePrimaryDatacentreIsLost() throws Exception {
         try (ManualShell shell = new ManualShell(directory, "/tmp/ha")) {
             setUp(shell, "### Several datacentres", 6, "east.yaml", "west.yaml");
