@@ -67,6 +67,8 @@ final class TestShard implements HostedShard, AutoCloseable {
     private int groups;
     private int queries;
 
+    private volatile Ordering ordering = Ordering.TOTAL;
+
     TestShard(SharedLog log, PeerId self, List<Peer> peers) {
         this.log = log;
         this.self = self;
@@ -176,7 +178,11 @@ final class TestShard implements HostedShard, AutoCloseable {
 
     @Override
     public Ordering ordering() {
-        return Ordering.TOTAL;
+        return ordering;
+    }
+
+    void claimToBeMultiMaster() {
+        ordering = Ordering.PER_ORIGIN;
     }
 
     @Override
