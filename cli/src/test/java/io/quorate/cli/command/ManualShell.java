@@ -122,7 +122,11 @@ final class ManualShell implements AutoCloseable {
 
     /** Adds long election timeouts, so that a busy machine does not change leaders in the middle of a test. */
     private void startFrom(Path file) throws IOException {
-        Files.writeString(file, localize(Files.readString(file)) + "preset: many-shards\nmemory: 32MiB\n");
+        String added = "preset: many-shards\nmemory: 32MiB\n";
+        String text = Files.readString(file);
+        if (!text.endsWith(added)) { // a node that is started again has them already
+            Files.writeString(file, localize(text) + added);
+        }
         running.put(
                 file,
                 NodeDaemon.start(
