@@ -49,6 +49,9 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /** The space that opening a shard may take on a disk that was full. */
     private static final long REOPEN_BYTES = 16 << 20;
 
+    /** A tick visits every shard, so ticks are at least this far apart for each: 100 ms with a thousand shards. */
+    private static final long TICK_NANOS_PER_SHARD = 100_000;
+
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
     private final HostSettings settings;
@@ -63,6 +66,9 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final SoleProcess alone;
     private volatile Optional<PortEngine> port = Optional.empty();
     private volatile boolean stopping;
+
+    /** Only the periodic work uses it. */
+    private long tickedAtNanos = System.nanoTime();
 
     /** Creates a host that serves nothing until {@link #start}. The caller closes it, also if the start fails. */
     public ShardHost(HostSettings settings, PortEngine.Provider raft) throws IOException {
@@ -237,6 +243,10 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     private void tick() {
         long now = System.nanoTime();
+        if (now - tickedAtNanos < lives.all().size() * TICK_NANOS_PER_SHARD) {
+            return;
+        }
+        tickedAtNanos = now;
         disk.look();
         for (ShardLives.Served hosted : lives.all()) {
             hosted.shard().tick(now);
@@ -282,9 +292,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     @Override
     public Optional<HostedShard> find(ShardId shard) {
-        return all().stream()
-                .filter(hosted -> hosted.descriptor().shard().equals(shard))
-                .findFirst();
+        return lives.replica(shard);
     }
 
     @Override

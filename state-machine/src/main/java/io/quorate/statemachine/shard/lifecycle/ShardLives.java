@@ -55,6 +55,9 @@ final class ShardLives {
     /** The same for shards without a leader. */
     private final Map<UUID, MultiMasterReplica> multiMaster = new ConcurrentHashMap<>();
 
+    /** The group that was attached last for each shard. */
+    private final Map<ShardId, UUID> groupOf = new ConcurrentHashMap<>();
+
     private final Map<UUID, ShardFile> files = new ConcurrentHashMap<>();
     private final Reopening reopening = new Reopening();
     private final Reopening.Groups reopened = new Reopening.Groups() {
@@ -107,12 +110,20 @@ final class ShardLives {
     ReplicaDriver attach(UUID group, Function<ReplicaDriver, ConsensusGroup> create) {
         Served fresh = makes.apply(file(group), create);
         served.put(group, fresh);
+        groupOf.put(fresh.shard().descriptor().shard(), group);
         return fresh.driver();
     }
 
     /** An engine opens the replica of a shard without a leader. */
     void attach(MultiMasterReplica replica) {
         multiMaster.put(replica.descriptor().groupId(), replica);
+        groupOf.put(replica.descriptor().shard(), replica.descriptor().groupId());
+    }
+
+    /** Returns the replica of a shard, of whatever kind, in constant time. */
+    Optional<HostedShard> replica(ShardId shard) {
+        return Optional.ofNullable(groupOf.get(shard))
+                .map(group -> find(group).<HostedShard>map(Served::shard).orElseGet(() -> multiMaster.get(group)));
     }
 
     Collection<MultiMasterReplica> multiMaster() {
@@ -466,6 +477,7 @@ final class ShardLives {
         }
         closeMultiMaster(group);
         multiMaster.remove(group);
+        groupOf.remove(file.descriptor().shard(), group);
         ConsensusEngine engine = engine(file.descriptor());
         ShardFile removing = file;
         if (file.state() != ShardFile.State.REMOVING) {
