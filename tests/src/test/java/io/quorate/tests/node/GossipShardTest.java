@@ -159,18 +159,17 @@ class GossipShardTest {
         nodes.stop("n2");
         DurableFiles.deleteTree(directory.resolve("n2"));
         admin.removePeer(CARTS, new NodeId("n2"));
-        admin.addPeer(CARTS, nodes.start("n4"), true);
-        assertThat(nodes.node("n4").host().orElseThrow().find(CARTS)).isPresent();
-        assertThat(directory.resolve("n4").resolve("checkpoints"))
+        admin.addPeer(CARTS, nodes.start("n2"), true);
+        assertThat(nodes.node("n2").host().orElseThrow().find(CARTS)).isPresent();
+        assertThat(directory.resolve("n2").resolve("checkpoints"))
                 .as("the logs were collected, so it got a checkpoint")
                 .isNotEmptyDirectory();
-        List<String> now = List.of("n1", "n3", "n4");
-        write(now, 100, WriteConcern.ALL);
-        nodes.stop("n4");
-        nodes.start("n4");
-        write(now, 100, WriteConcern.ALL);
-        awaitConverged(now, 1300);
-        assertThat(admin.digests(CARTS)).containsOnlyKeys(now);
+        write(ALL, 100, WriteConcern.ALL);
+        nodes.stop("n2");
+        nodes.start("n2");
+        write(ALL, 100, WriteConcern.ALL);
+        awaitConverged(ALL, 1300);
+        assertThat(admin.digests(CARTS)).containsOnlyKeys(ALL);
     }
 
     private boolean isStable(String name) {

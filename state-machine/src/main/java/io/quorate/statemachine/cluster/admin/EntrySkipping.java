@@ -68,12 +68,11 @@ public final class EntrySkipping {
      */
     public JsonNode skip(
             ShardId shard, Lsn lsn, Set<NodeId> givenUp, BiConsumer<ShardId, NodeId> removal, long deadline) {
-        JsonNode known = calls.eventually(deadline, "shard " + shard, () -> calls.descriptor(shard));
-        if (DescriptorJson.readConsensus(known).isMultiMaster()) {
-            throw AdminProtocol.needsLeader(shard);
-        }
         ObjectNode arguments = ClusterCalls.none().put("shard", shard.value()).put("lsn", lsn.value());
         JsonNode look = calls.onLeader(MetadataShard.ID, "skips.look", arguments, deadline);
+        if (DescriptorJson.readConsensus(look.path("descriptor")).isMultiMaster()) {
+            throw AdminProtocol.needsLeader(shard);
+        }
         if (!look.path("underWay").asBoolean()) {
             checkParked(DescriptorJson.readDescriptor(look.path("descriptor")), lsn);
         }

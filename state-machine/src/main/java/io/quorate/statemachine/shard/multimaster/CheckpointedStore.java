@@ -121,7 +121,7 @@ public final class CheckpointedStore implements ReplicaStore {
     @Override
     public void restore() throws IOException {
         try {
-            store = Optional.of(stores.open(live, checkpoints.newest().map(StateCheckpoint::directory)));
+            store = Optional.of(stores.open(live, checkpoints.reload().map(StateCheckpoint::directory)));
         } catch (StateStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
