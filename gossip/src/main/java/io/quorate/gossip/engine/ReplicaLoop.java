@@ -3,7 +3,6 @@ package io.quorate.gossip.engine;
 import io.quorate.gossip.replication.Action;
 import io.quorate.gossip.replication.GossipReplica;
 import io.quorate.gossip.replication.LogRange;
-import io.quorate.gossip.replication.PeerProgress;
 import io.quorate.gossip.replication.ReplicaSet;
 import io.quorate.gossip.replication.ReplicationSettings;
 import io.quorate.gossip.replication.WriteBatch;
@@ -11,11 +10,8 @@ import io.quorate.gossip.replication.WriteRefusal;
 import io.quorate.gossip.storage.ReplicaLog;
 import io.quorate.gossip.storage.ReplicaLogException;
 import io.quorate.gossip.wire.ReplicationPacket;
-import io.quorate.topology.Peer;
-import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.EventLoop;
-import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -52,14 +48,6 @@ final class ReplicaLoop {
     /** How long a replica refuses writes after a handover, if its removal does not follow. */
     private static final Duration REMOVAL = Duration.ofMinutes(1);
 
-    /** What other threads see of the replica. */
-    record Published(
-            MultiMasterGroup.Progress progress,
-            VersionVector applied,
-            long unstable,
-            long unshipped,
-            long silentMillis) {}
-
     private final GroupParts parts;
     private final Origin self;
     private final String name;
@@ -78,6 +66,7 @@ final class ReplicaLoop {
     private ReplicaFile file;
     private StoredKeys keys;
     private boolean settleQueued;
+    private boolean persisting;
     private boolean collecting;
     private long durableVersion;
     private long leavingUntilNanos = System.nanoTime();
@@ -303,16 +292,26 @@ final class ReplicaLoop {
     }
 
     private void settle() {
-        refusal().ifPresentOrElse(writes::rejectQueued, () -> writes.propose(keys));
+        takeWrites();
         perform();
         if (applyDelivered()) {
             core.applied(keys.applied());
-            refusal().ifPresentOrElse(writes::rejectQueued, () -> writes.propose(keys));
+            takeWrites();
             perform();
         }
         publish();
         writes.answer(keys.applied().get(self));
         conditions.check(System.nanoTime());
+    }
+
+    /** Writes that arrive during an fsync cannot be synced sooner, so they wait and form one batch. */
+    private void takeWrites() {
+        Optional<Rejected> refusal = refusal();
+        if (refusal.isPresent()) {
+            writes.rejectQueued(refusal.get());
+        } else if (!persisting) {
+            writes.propose(keys);
+        }
     }
 
     /** An overloaded core only delays writes. */
@@ -390,6 +389,7 @@ final class ReplicaLoop {
 
     private void persist(Action.Persist persist) {
         unwritten = Optional.empty();
+        persisting = true;
         appending = CompletableFuture.runAsync(
                 () -> append(persist), parts.threads().disk());
     }
@@ -399,6 +399,7 @@ final class ReplicaLoop {
             replicaLog.append(persist.items());
             post(() -> {
                 logFull = Optional.empty();
+                persisting = false;
                 core.persisted();
             });
         } catch (ReplicaLogException | RuntimeException e) {
@@ -465,35 +466,11 @@ final class ReplicaLoop {
 
     private void publish() {
         VersionVector applied = stopped.isPresent() ? published.applied() : keys.applied();
-        VersionVector known = core.durable();
-        long shipped = core.peers().isEmpty() ? core.lastProposed() : 0;
-        long silentMillis = 0;
-        for (PeerProgress peer : core.peers()) {
-            known = known.join(peer.durable());
-            shipped = Math.max(shipped, peer.durable().get(self));
-            silentMillis = Math.max(silentMillis, peer.silentMillis());
-        }
-        Optional<WriteRefusal> refusal = core.refusal();
-        List<Peer> peers = refusal.equals(Optional.of(WriteRefusal.JOINING))
-                ? List.of()
-                : core.replicas().replicas().stream()
-                        .filter(file.addresses()::containsKey)
-                        .map(replica ->
-                                new Peer(replica.peer(), file.addresses().get(replica), Role.VOTER))
-                        .toList();
-        if (applied.covers(known)) {
+        if (snapshotProblem.isPresent() && applied.covers(Published.known(core))) {
             snapshotProblem = Optional.empty();
         }
-        Optional<String> problem = stopped.or(() -> logFull)
-                .or(() -> refusal.filter(WriteRefusal.REMOVED::equals).map(WriteRefusal::explanation))
-                .or(() -> clockProblem)
-                .or(() -> snapshotProblem);
-        published = new Published(
-                new MultiMasterGroup.Progress(peers, applied.count(), known.count(), fetch.receivedBytes(), problem),
-                applied,
-                applied.count() - core.stable().count(),
-                core.lastProposed() - shipped,
-                silentMillis);
+        Optional<String> problem = stopped.or(() -> logFull).or(() -> clockProblem);
+        published = Published.of(core, file, applied, fetch.receivedBytes(), problem.or(() -> snapshotProblem));
     }
 
     /** Stops the replica, and completes when neither the loop nor the disk thread works for it. */
