@@ -2,11 +2,14 @@ package io.quorate.paxos.engine;
 
 import io.quorate.paxos.core.Action;
 import io.quorate.paxos.core.Prefix;
-import io.quorate.paxos.engine.CheckpointSender.Described;
+import io.quorate.paxos.wire.ValueCodec;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.transfer.CheckpointDownload;
+import io.quorate.wal.transfer.CheckpointSender.Described;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,12 +76,21 @@ final class CheckpointCatchUp {
 
     private Described verified(Described described, GroupListener listener) throws IOException {
         try {
+            long index = prefixOf(described).index();
+            if (index != described.checkpoint().index()) {
+                throw new IOException("a checkpoint at index "
+                        + described.checkpoint().index() + " came with the prefix of index " + index);
+            }
             listener.verify(described.checkpoint());
             return described;
         } catch (IOException | RuntimeException | Error e) {
             delete(described.checkpoint().directory());
             throw e;
         }
+    }
+
+    private static Prefix prefixOf(Described described) {
+        return Decoder.decode("the prefix of a checkpoint", described.note(), ValueCodec::readPrefix);
     }
 
     private void failed(Action.FetchCheckpoint fetch, String cause) {
@@ -97,7 +109,7 @@ final class CheckpointCatchUp {
     }
 
     private void arrived(Described described) {
-        Prefix prefix = described.prefix();
+        Prefix prefix = prefixOf(described);
         runner.post(
                 (replica, now) -> {
                     received = described.checkpoint();

@@ -3,6 +3,7 @@ package io.quorate.paxos.engine;
 import io.quorate.paxos.storage.AcceptorLog;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.EngineContext;
+import io.quorate.wal.transfer.CheckpointSender;
 import java.nio.file.Path;
 import java.util.Set;
 

@@ -2,7 +2,6 @@ package io.quorate.paxos.engine;
 
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.PaxosSettings;
-import io.quorate.paxos.engine.CheckpointSender.Described;
 import io.quorate.paxos.storage.AcceptorLog;
 import io.quorate.paxos.wire.Packet;
 import io.quorate.paxos.wire.PacketCodec;
@@ -13,10 +12,14 @@ import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.transfer.CheckpointRequest;
+import io.quorate.wal.transfer.CheckpointSender;
+import io.quorate.wal.transfer.CheckpointSender.Described;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -66,8 +69,7 @@ final class PaxosEngine implements ConsensusEngine {
         this.node = node;
         Path incoming = node.directory().resolve("incoming");
         DurableFiles.deleteTree(incoming);
-        CheckpointSender checkpoints =
-                new CheckpointSender(node.directory().resolve("outgoing"), this::newestCheckpoint, this::sending);
+        CheckpointSender checkpoints = new CheckpointSender(node.directory().resolve("outgoing"), new Checkpoints());
         AcceptorLog acceptorLog = opener.open();
         acceptorLog.mended().forEach(what -> log.info("[{}] Paxos log: {}", node.self(), what));
         EngineThreads threads = new EngineThreads(node.self());
@@ -114,18 +116,23 @@ final class PaxosEngine implements ConsensusEngine {
         }
     }
 
-    private Described newestCheckpoint(UUID id) throws IOException {
-        PaxosGroup group = groups.get(id);
-        if (group == null || group.running().isEmpty()) {
-            throw new IOException("the shard is not open on " + node.self());
+    /** Gives the open groups' checkpoints to the sender. */
+    private final class Checkpoints implements CheckpointSender.Source {
+        @Override
+        public Described newest(UUID id) throws IOException {
+            return running(id)
+                    .orElseThrow(() -> new IOException("the shard is not open on " + node.self()))
+                    .newestCheckpoint();
         }
-        return group.newestCheckpoint();
-    }
 
-    private void sending(UUID id, CheckpointOffer offer) {
-        PaxosGroup group = groups.get(id);
-        if (group != null && group.running().isPresent()) {
-            group.sending(offer);
+        @Override
+        public void sending(UUID id, long index, long sizeBytes) {
+            running(id).ifPresent(group -> group.sending(index, sizeBytes));
+        }
+
+        private Optional<PaxosGroup> running(UUID id) {
+            return Optional.ofNullable(groups.get(id))
+                    .filter(group -> group.running().isPresent());
         }
     }
 

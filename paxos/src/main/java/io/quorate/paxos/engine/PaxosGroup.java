@@ -9,12 +9,13 @@ import io.quorate.paxos.core.Recovered;
 import io.quorate.paxos.core.ReplicaProgress;
 import io.quorate.paxos.core.View;
 import io.quorate.paxos.core.Vote;
-import io.quorate.paxos.engine.CheckpointSender.Described;
 import io.quorate.paxos.storage.AcceptorLogException;
 import io.quorate.paxos.storage.GroupRecords;
+import io.quorate.paxos.wire.ValueCodec;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.ConsensusEngine.Start;
 import io.quorate.wal.engine.ConsensusGroup;
@@ -25,6 +26,7 @@ import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.transfer.CheckpointSender.Described;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -275,11 +277,13 @@ final class PaxosGroup implements ConsensusGroup {
                 listener.newestCheckpoint().orElseThrow(() -> new IOException(name + " has no checkpoint yet"));
         Prefix prefix = prefixAt(checkpoint.index())
                 .orElseThrow(() -> new IOException("the log of " + name + " does not continue its checkpoint"));
-        return new Described(checkpoint, prefix);
+        Encoder note = new Encoder();
+        ValueCodec.writePrefix(note, prefix);
+        return new Described(checkpoint, note.toBytes());
     }
 
-    void sending(CheckpointOffer offer) {
-        listener.sending(offer.index(), offer.sizeBytes());
+    void sending(long index, long sizeBytes) {
+        listener.sending(index, sizeBytes);
     }
 
     @Override

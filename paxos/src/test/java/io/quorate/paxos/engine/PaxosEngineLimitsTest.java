@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.paxos.engine.CheckpointRequest.Step;
 import io.quorate.paxos.engine.LinkedEngines.Node;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -12,6 +11,8 @@ import io.quorate.wal.engine.ConsensusEngine.Start;
 import io.quorate.wal.engine.ConsensusGroup.Status;
 import io.quorate.wal.io.SimulatedDisk;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.transfer.CheckpointRequest;
+import io.quorate.wal.transfer.CheckpointRequest.Step;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

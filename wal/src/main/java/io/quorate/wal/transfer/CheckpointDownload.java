@@ -60,7 +60,7 @@ public final class CheckpointDownload {
             }
             DurableFiles.syncTree(directory);
             return new Described(new StateCheckpoint(offer.epoch(), offer.index(), directory), offer.note());
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) {
             DurableFiles.deleteTree(directory);
             throw e;
         } finally {

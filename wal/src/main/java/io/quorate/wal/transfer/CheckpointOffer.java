@@ -36,6 +36,10 @@ record CheckpointOffer(long id, long epoch, long index, Bytes note, List<Part> f
         files = List.copyOf(files);
     }
 
+    long sizeBytes() {
+        return files.stream().mapToLong(Part::sizeBytes).sum();
+    }
+
     Bytes encode() {
         Encoder out = new Encoder().u64(id).number(epoch).number(index).bytes(note);
         return out.list(files, (to, file) -> to.text(file.name()).number(file.sizeBytes()))

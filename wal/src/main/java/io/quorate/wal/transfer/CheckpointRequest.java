@@ -25,7 +25,7 @@ public record CheckpointRequest(Step step, UUID group, long transfer, int file, 
         END
     }
 
-    Bytes encode() {
+    public Bytes encode() {
         return Bytes.wrap(ByteBuffer.allocate(LENGTH)
                 .put(VERSION)
                 .put((byte) step.ordinal())

@@ -33,6 +33,9 @@ public final class CheckpointSender {
     /** Finds the newest checkpoint of a group. */
     public interface Source {
         Described newest(UUID group) throws IOException;
+
+        /** Is told of each step of a transfer, because the receiver may need the log after the checkpoint. */
+        default void sending(UUID group, long index, long sizeBytes) {}
     }
 
     private record Transfer(UUID group, CheckpointOffer offer, long usedNanos) {}
@@ -81,6 +84,7 @@ public final class CheckpointSender {
             CheckpointOffer offer =
                     new CheckpointOffer(id, checkpoint.epoch(), checkpoint.index(), newest.note(), files);
             transfers.put(id, new Transfer(group, offer, System.nanoTime()));
+            source.sending(group, offer.index(), offer.sizeBytes());
             return offer;
         } catch (IOException | RuntimeException e) {
             DurableFiles.deleteTree(linksOf(id));
@@ -112,7 +116,9 @@ public final class CheckpointSender {
         if (transfer == null) {
             throw new IOException("transfer " + request.transfer() + " is unknown or has expired");
         }
-        List<Part> files = transfer.offer().files();
+        CheckpointOffer offer = transfer.offer();
+        source.sending(transfer.group(), offer.index(), offer.sizeBytes());
+        List<Part> files = offer.files();
         int number = request.file();
         long size = number < 0 || number >= files.size() ? 0 : files.get(number).sizeBytes();
         if (request.offset() < 0 || request.offset() >= size) {
@@ -131,15 +137,6 @@ public final class CheckpointSender {
         if (transfers.remove(id) != null) {
             DurableFiles.deleteTree(linksOf(id));
         }
-    }
-
-    /** Returns the lowest index of a group's checkpoints that are being sent; the receiver will need the log after it. */
-    public long oldestSent(UUID group) {
-        return transfers.values().stream()
-                .filter(transfer -> transfer.group().equals(group))
-                .mapToLong(transfer -> transfer.offer().index())
-                .min()
-                .orElse(Long.MAX_VALUE);
     }
 
     /** Ends the transfers whose receivers have gone silent. */

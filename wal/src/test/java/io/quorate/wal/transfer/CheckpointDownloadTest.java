@@ -12,6 +12,7 @@ import io.quorate.wal.transfer.CheckpointSender.Described;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -24,12 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointDownloadTest {
     private static final UUID GROUP = new UUID(1, 2);
-    private static final Bytes NOTE = Bytes.utf8("of the engine");
+    private static final Bytes NOTE = Bytes.utf8("note");
 
     @TempDir
     Path root;
 
     private final byte[] large = new byte[2 * CheckpointSender.CHUNK_BYTES + 5];
+    private final List<Long> sent = new ArrayList<>();
     private CheckpointSender sender;
     private int calls;
 
@@ -40,8 +42,17 @@ class CheckpointDownloadTest {
         Files.createDirectories(checkpoint.resolve("sub"));
         Files.write(checkpoint.resolve("sub/large"), large);
         Files.createFile(checkpoint.resolve("empty"));
-        sender = new CheckpointSender(
-                root.resolve("out"), group -> new Described(new StateCheckpoint(3, 40, checkpoint), NOTE));
+        sender = new CheckpointSender(root.resolve("out"), new CheckpointSender.Source() {
+            @Override
+            public Described newest(UUID group) {
+                return new Described(new StateCheckpoint(3, 40, checkpoint), NOTE);
+            }
+
+            @Override
+            public void sending(UUID group, long index, long sizeBytes) {
+                sent.add(index);
+            }
+        });
     }
 
     private CheckpointDownload download(IntPredicate garbled) {
@@ -68,6 +79,7 @@ class CheckpointDownloadTest {
         assertThat(root.resolve("in/sub/large")).hasBinaryContent(large);
         assertThat(root.resolve("in/empty")).isEmptyFile();
         assertThat(download.receivedBytes()).isEqualTo(large.length);
+        assertThat(sent).as("the beginning, three chunks and a retry").hasSize(5);
         assertThat(root.resolve("out")).isEmptyDirectory();
     }
 
@@ -84,12 +96,11 @@ class CheckpointDownloadTest {
     }
 
     @Test
-    void anAbandonedTransferHoldsTheLogUntilItExpires() throws IOException {
+    void anAbandonedTransferKeepsItsLinksUntilItExpires() throws IOException {
         sender.answer(new CheckpointRequest(Step.BEGIN, GROUP, 0, 0, 0));
         sender.expire(System.nanoTime());
-        assertThat(sender.oldestSent(GROUP)).isEqualTo(40);
+        assertThat(root.resolve("out")).isNotEmptyDirectory();
         sender.expire(System.nanoTime() + TimeUnit.MINUTES.toNanos(2));
-        assertThat(sender.oldestSent(GROUP)).isEqualTo(Long.MAX_VALUE);
         assertThat(root.resolve("out")).isEmptyDirectory();
     }
 
