@@ -311,7 +311,7 @@ final class ReplicaRunner {
             problem = Optional.of("the Paxos replica has stopped: " + cause);
             stop(problem.get());
             if (cause instanceof AcceptorLogException e && e.reason() == AcceptorLogException.Reason.OVERLOADED) {
-                // Nothing is wrong with the files, and opening the group waits until the queue is written.
+                // Nothing is wrong with the files, and the node keeps trying until the queue has room.
                 log.warn("[{}] reopening the Paxos replica: {}", name, e.getMessage());
                 engine.node().reopen(group);
             } else {

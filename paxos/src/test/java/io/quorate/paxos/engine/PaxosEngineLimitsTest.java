@@ -93,6 +93,7 @@ class PaxosEngineLimitsTest {
         }
         assertThat(node.replica(late).group.problem().orElseThrow()).contains("bytes behind");
         assertThat(node.replica(late).logFailure).isNotDone();
+        await().until(() -> busy.texts.size() == 1); // The large entry has left the queue.
         node.engine.close(late.groupId());
         node.engine.open(late, Start.JOIN);
         await().until(() -> node.replica(late).group.leader().isPresent());
