@@ -71,6 +71,7 @@ final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
+            defaultValue = "50s",
             converter = Converters.Time.class,
             description = "After how long it gives up, cleans up, and says what it was at; a bare number is seconds."
                     + " Default: 50s, and 2m for gossip.")
@@ -85,8 +86,7 @@ final class DemoCommand implements Callable<Integer> {
             }
             Demo demo = new Demo(entries(), engine.consensus(), output::progress);
             ProcessCluster processes = place.open();
-            DemoReport report =
-                    demo.run(processes, timeout == null ? Duration.ofSeconds(50) : timeout, place.kept(processes));
+            DemoReport report = demo.run(processes, timeout, place.kept(processes));
             output.print(report, text(report));
             return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
         } catch (InterruptedException e) {
@@ -99,9 +99,10 @@ final class DemoCommand implements Callable<Integer> {
         if (input != null || !engine.consensus().options().isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--input and --coding do not go with --consensus gossip");
         }
+        Duration limit =
+                spec.commandLine().getParseResult().hasMatchedOption("--timeout") ? timeout : Duration.ofMinutes(2);
         ProcessCluster processes = place.open();
-        GossipDemo.Report report = new GossipDemo(output::progress)
-                .run(processes, timeout == null ? Duration.ofMinutes(2) : timeout, place.kept(processes));
+        GossipDemo.Report report = new GossipDemo(output::progress).run(processes, limit, place.kept(processes));
         output.print(report, report.text());
         return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
     }

@@ -23,7 +23,7 @@ final class DeclaredInterface {
     private static final String UNKNOWN = "zzzzzzzzzzzz";
 
     private static final Pattern KNOWN_KEYS =
-            Pattern.compile("unknown key '(\\S*)" + UNKNOWN + "'[^:\\n]*: ([\\w, ]+)");
+            Pattern.compile("unknown key '(\\S*)" + UNKNOWN + "'[^:\\n]*: ([\\w, -]+)");
 
     private static final String NODE_FILE = "{?, tls: {?}, s3: {?}, limits: {?}, checkpoint: {?}}";
     private static final String TOPOLOGY_FILE = "{?, shards: {shard: {?}}, routes: {route: {?, ranges: [{?}]}}}";
