@@ -93,9 +93,9 @@ class PaxosEngineLimitsTest {
         }
         assertThat(node.replica(late).group.problem().orElseThrow()).contains("bytes behind");
         assertThat(node.replica(late).logFailure).isNotDone();
-        await().until(() -> busy.texts.size() == 1); // The large entry has left the queue.
         node.engine.close(late.groupId());
-        node.engine.open(late, Start.JOIN);
+        // Like a node, the test tries again until the queue has room.
+        await().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> node.engine.open(late, Start.JOIN));
         await().until(() -> node.replica(late).group.leader().isPresent());
     }
 
