@@ -11,7 +11,7 @@ import io.quorate.wal.membership.MembershipService;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** SWIM on a node's port. It has no key of its own: whoever passes the port's TLS may administer the cluster anyway. */
+/** SWIM on a node's port. It has no key of its own, because any peer that passes the port's TLS may administer the cluster. */
 public final class SwimProvider implements MembershipProvider {
     @Override
     public String name() {
