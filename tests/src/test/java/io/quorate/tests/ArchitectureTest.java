@@ -46,6 +46,8 @@ class ArchitectureTest {
         "io.quorate.gossip.swim..",
         "io.quorate.gossip.replication..",
         "io.quorate.gossip.conflict..",
+        "io.quorate.failover.detector..",
+        "io.quorate.failover.plan..",
         "io.quorate.statemachine.app..",
         "io.quorate.statemachine.replica..",
         "io.quorate.statemachine.wire..",
@@ -85,6 +87,8 @@ class ArchitectureTest {
             .definedBy("io.quorate.archive.s3..")
             .layer("state-machine")
             .definedBy("io.quorate.statemachine..")
+            .optionalLayer("failover")
+            .definedBy("io.quorate.failover..")
             .layer("cli")
             .definedBy("io.quorate.cli..")
             .layer("tests")
@@ -93,10 +97,12 @@ class ArchitectureTest {
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("cli")
             .mayNotBeAccessedByAnyLayer()
+            .whereLayer("failover")
+            .mayOnlyBeAccessedByLayers("cli")
             .whereLayer("state-machine")
-            .mayOnlyBeAccessedByLayers("cli", "tests")
+            .mayOnlyBeAccessedByLayers("failover", "cli", "tests")
             .whereLayer("wal")
-            .mayOnlyBeAccessedByLayers("paxos", "gossip", "archive-s3", "state-machine", "cli", "tests")
+            .mayOnlyBeAccessedByLayers("paxos", "gossip", "archive-s3", "state-machine", "failover", "cli", "tests")
             .whereLayer("paxos")
             .mayNotBeAccessedByAnyLayer()
             .whereLayer("gossip")
