@@ -2,15 +2,12 @@ package io.quorate.gossip.engine;
 
 import io.quorate.gossip.replication.Action;
 import io.quorate.gossip.replication.GossipReplica;
-import io.quorate.gossip.replication.LogRange;
 import io.quorate.gossip.replication.ReplicaSet;
 import io.quorate.gossip.replication.ReplicationSettings;
 import io.quorate.gossip.replication.WriteBatch;
 import io.quorate.gossip.replication.WriteRefusal;
 import io.quorate.gossip.storage.ReplicaLog;
-import io.quorate.gossip.storage.ReplicaLogException;
 import io.quorate.gossip.wire.ReplicationPacket;
-import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.EventLoop;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.MembershipException;
@@ -24,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -42,11 +38,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicaLoop {
     private static final Logger log = LoggerFactory.getLogger(ReplicaLoop.class);
     private static final long MAX_INBOUND_BYTES = 64 << 20;
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration CONFIGURE_TIMEOUT = Duration.ofSeconds(4);
-
-    /** How long a replica refuses writes after a handover, if its removal does not follow. */
-    private static final Duration REMOVAL = Duration.ofMinutes(1);
 
     private final GroupParts parts;
     private final Origin self;
@@ -55,6 +47,9 @@ final class ReplicaLoop {
     private final GossipReplica core;
     private final EventLoop loop;
     private final ClientWrites writes;
+    private final LogWorker disk;
+    private final PeerLinks links;
+    private final Handover handover;
     private final SnapshotFetch fetch;
     private final LoopConditions conditions = new LoopConditions();
     private final AtomicLong inboundBytes = new AtomicLong();
@@ -63,29 +58,18 @@ final class ReplicaLoop {
     /** Synced batches that are not applied yet, in causal order. */
     private final Deque<WriteBatch> delivered = new ArrayDeque<>();
 
-    private ReplicaFile file;
     private StoredKeys keys;
     private boolean settleQueued;
-    private boolean persisting;
     private boolean collecting;
     private long durableVersion;
-    private long leavingUntilNanos = System.nanoTime();
     private Optional<String> clockProblem = Optional.empty();
     private Optional<String> snapshotProblem = Optional.empty();
-
-    /** The append that found the disk full, and is tried again. */
-    private Optional<Action.Persist> unwritten = Optional.empty();
-
-    private Optional<String> logFull = Optional.empty();
-    private long retryNanos;
-    private CompletableFuture<Void> appending = CompletableFuture.completedFuture(null);
     private volatile Optional<String> stopped = Optional.empty();
     private volatile Published published;
 
     /** Replays the log onto the restored store. The caller closes the log if this fails. */
     ReplicaLoop(GroupParts parts, ReplicaFile file, ReplicaLog replicaLog) throws IOException {
         this.parts = parts;
-        this.file = file;
         this.self = file.self();
         this.name = self.peer() + "/" + parts.shard().shard();
         this.replicaLog = replicaLog;
@@ -100,6 +84,9 @@ final class ReplicaLoop {
                 replicaLog.state().replicas().map(ReplicaSet::version).orElse(-1L);
         this.loop = new EventLoop(parts.threads().loops());
         this.writes = new ClientWrites(self, core);
+        this.disk = new LogWorker(replicaLog, core, parts.threads(), this::post);
+        this.links = new PeerLinks(parts, file, name);
+        this.handover = new Handover(self, core);
         this.fetch = new SnapshotFetch(parts);
         publish();
     }
@@ -181,26 +168,12 @@ final class ReplicaLoop {
         inboundBytes.addAndGet(sizeBytes);
         post(() -> {
             inboundBytes.addAndGet(-sizeBytes);
-            if (!file.addresses().containsKey(packet.from())) {
-                learn(Map.of(packet.from(), delivery.sender()));
-            }
+            links.learn(delivery);
             if (core.replicas().contains(packet.from())) {
                 keys.state().observeClock(packet.from(), packet.clockMillis(), System.currentTimeMillis());
             }
             core.receive(packet.from(), packet.messages());
         });
-    }
-
-    private void learn(Map<Origin, String> addresses) {
-        ReplicaFile more = file.with(addresses);
-        if (!more.equals(file)) {
-            file = more;
-            try {
-                more.write(parts.files().replica());
-            } catch (IOException e) {
-                log.warn("[{}] cannot store the addresses of its peers; it learns them again after a restart", name, e);
-            }
-        }
     }
 
     void tick() {
@@ -211,9 +184,7 @@ final class ReplicaLoop {
                 core.tick(TimeUnit.NANOSECONDS.toMillis(now));
                 writes.expire(keys.applied().get(self), now);
                 collecting = collecting && keys.collect(core.stable());
-                if (now - retryNanos >= 0) {
-                    unwritten.ifPresent(this::persist);
-                }
+                disk.tick(now);
             });
         }
     }
@@ -262,7 +233,7 @@ final class ReplicaLoop {
         }
         return await(
                 () -> {
-                    learn(offered.addresses());
+                    links.learn(offered.addresses());
                     core.configure(offered.replicas());
                 },
                 () -> durableVersion >= offered.replicas().version(),
@@ -272,23 +243,11 @@ final class ReplicaLoop {
     }
 
     CompletableFuture<Void> handOver(Duration timeout) {
-        return await(
-                () -> leavingUntilNanos =
-                        System.nanoTime() + timeout.plus(REMOVAL).toNanos(),
-                this::isHandedOver,
-                timeout,
-                () -> {
-                    leavingUntilNanos = System.nanoTime();
-                    return new MembershipException("no other replica has all writes of " + name
-                            + "; start or reconnect the others, or stop this node to give those writes up");
-                });
-    }
-
-    private boolean isHandedOver() {
-        VersionVector durable = core.durable();
-        return durable.get(self) == core.lastProposed()
-                && core.peers().stream()
-                        .anyMatch(peer -> peer.joined() && peer.durable().covers(durable));
+        return await(() -> handover.begin(timeout), handover::isComplete, timeout, () -> {
+            handover.giveUp();
+            return new MembershipException("no other replica has all writes of " + name
+                    + "; start or reconnect the others, or stop this node to give those writes up");
+        });
     }
 
     private void settle() {
@@ -309,14 +268,14 @@ final class ReplicaLoop {
         Optional<Rejected> refusal = refusal();
         if (refusal.isPresent()) {
             writes.rejectQueued(refusal.get());
-        } else if (!persisting) {
+        } else if (!disk.isPersisting()) {
             writes.propose(keys);
         }
     }
 
     /** An overloaded core only delays writes. */
     private Optional<Rejected> refusal() {
-        if (leavingUntilNanos - System.nanoTime() > 0) {
+        if (handover.refusesWrites()) {
             return Optional.of(new Rejected(RejectReason.UNAVAILABLE, name + " is being removed from the shard"));
         }
         return core.refusal()
@@ -324,7 +283,9 @@ final class ReplicaLoop {
                 .map(WriteRefusal::explanation)
                 .or(() -> stopped)
                 .map(why -> new Rejected(RejectReason.UNAVAILABLE, name + ": " + why))
-                .or(() -> logFull.or(parts.store()::diskFull).map(why -> new Rejected(RejectReason.DISK_FULL, why)));
+                .or(() -> disk.diskFull()
+                        .or(parts.store()::diskFull)
+                        .map(why -> new Rejected(RejectReason.DISK_FULL, why)));
     }
 
     /** A batch from a clock that is too far ahead waits, and so does what depends on it. The others pass it. */
@@ -354,13 +315,13 @@ final class ReplicaLoop {
     private void perform() {
         for (Action action : stopped.isEmpty() ? core.takeActions() : List.<Action>of()) {
             if (action instanceof Action.Persist persist) {
-                persist(persist);
+                disk.persist(persist);
             } else if (action instanceof Action.Send send) {
-                send(send);
+                links.send(send);
             } else if (action instanceof Action.Deliver deliver) {
                 delivered.addAll(deliver.batches());
             } else if (action instanceof Action.ReadRange request) {
-                parts.threads().readers().execute(() -> read(request));
+                disk.read(request);
             } else if (action instanceof Action.Stable) {
                 collecting = true;
             } else if (action instanceof Action.FetchSnapshot request) {
@@ -377,58 +338,9 @@ final class ReplicaLoop {
         }
     }
 
-    private void send(Action.Send send) {
-        String address = file.addresses().get(send.to());
-        if (address != null) {
-            ShardDescriptor shard = parts.shard();
-            ReplicationPacket packet = new ReplicationPacket(
-                    shard.shard(), shard.generation(), self, send.to(), send.messages(), System.currentTimeMillis());
-            parts.transport().send(address, new Delivery(file.addresses().get(self), packet).encode());
-        }
-    }
-
-    private void persist(Action.Persist persist) {
-        unwritten = Optional.empty();
-        persisting = true;
-        appending = CompletableFuture.runAsync(
-                () -> append(persist), parts.threads().disk());
-    }
-
-    private void append(Action.Persist persist) {
-        try {
-            replicaLog.append(persist.items());
-            post(() -> {
-                logFull = Optional.empty();
-                persisting = false;
-                core.persisted();
-            });
-        } catch (ReplicaLogException | RuntimeException e) {
-            post(() -> {
-                if (!(e instanceof ReplicaLogException named)
-                        || named.reason() != ReplicaLogException.Reason.DISK_FULL) {
-                    throw new IllegalStateException(e.getMessage(), e);
-                }
-                logFull = Optional.of(e.getMessage());
-                unwritten = Optional.of(persist);
-                retryNanos = System.nanoTime() + RETRY_NANOS;
-            });
-        }
-    }
-
-    private void read(Action.ReadRange request) {
-        try {
-            LogRange range = replicaLog.read(request.have(), request.maxBytes());
-            post(() -> core.rangeRead(request, range));
-        } catch (ReplicaLogException | RuntimeException e) {
-            post(() -> {
-                throw new IllegalStateException(e.getMessage(), e);
-            });
-        }
-    }
-
     private void fetch(Action.FetchSnapshot request) {
         log.info("[{}] fetching a checkpoint from {}", name, request.from());
-        fetch.start(file.addresses().get(request.from())).whenComplete((fetched, failure) -> {
+        fetch.start(links.file().addresses().get(request.from())).whenComplete((fetched, failure) -> {
             if (failure == null) {
                 post(() -> install(request, fetched), () -> SnapshotFetch.discard(fetched.directory()));
             } else {
@@ -469,8 +381,8 @@ final class ReplicaLoop {
         if (snapshotProblem.isPresent() && applied.covers(Published.known(core))) {
             snapshotProblem = Optional.empty();
         }
-        Optional<String> problem = stopped.or(() -> logFull).or(() -> clockProblem);
-        published = Published.of(core, file, applied, fetch.receivedBytes(), problem.or(() -> snapshotProblem));
+        Optional<String> problem = stopped.or(disk::diskFull).or(() -> clockProblem);
+        published = Published.of(core, links.file(), applied, fetch.receivedBytes(), problem.or(() -> snapshotProblem));
     }
 
     /** Stops the replica, and completes when neither the loop nor the disk thread works for it. */
@@ -478,7 +390,7 @@ final class ReplicaLoop {
         CompletableFuture<Void> idle = new CompletableFuture<>();
         loop.post(() -> {
             stop("the shard is closed on this node");
-            appending.whenComplete((nothing, failure) -> idle.complete(null));
+            disk.idle().whenComplete((nothing, failure) -> idle.complete(null));
         });
         return idle;
     }
