@@ -12,6 +12,8 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.node.ops.LocalNode;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.node.ops.ModuleHost;
 import io.quorate.statemachine.node.ops.NodeOperations;
 import io.quorate.statemachine.node.ops.PreloadOperations;
 import io.quorate.statemachine.node.watch.CertificateWatch;
@@ -76,6 +78,7 @@ public final class QuorateNode implements AutoCloseable {
     private final GrpcChunkNodes chunkNodes;
     private final StripeKeeper keeper;
     private final NodeOperations operations;
+    private final ModuleHost modules;
     private final AdminClient nodes;
     private final ShardReconciler reconciler;
     private final StandingWatch standing;
@@ -189,6 +192,10 @@ public final class QuorateNode implements AutoCloseable {
                 config.applications(),
                 new PreloadOperations(config.shipping().archives()),
                 shippers);
+        this.modules = new ModuleHost(
+                new Self(),
+                operations,
+                new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()));
         this.nodes = new AdminClient(config.tls());
         this.reconciler = new ShardReconciler(nodes);
         this.standing = new StandingWatch(identity().peer(), config.address(), run, config.tls(), System::nanoTime);
@@ -303,6 +310,11 @@ public final class QuorateNode implements AutoCloseable {
                 chunkNodes,
                 InstantSource.system());
         host = opening.open(hosting, shards -> services(cluster, shards));
+        modules.start(host.shards());
+    }
+
+    ModuleHost modules() {
+        return modules;
     }
 
     private GrpcServices.Customizer services(ClusterId cluster, RatisShardHost shards) {
@@ -418,6 +430,7 @@ public final class QuorateNode implements AutoCloseable {
             log.error("[{}] {}", config.node(), why);
             dismissal = Optional.of(why);
             host = null;
+            modules.stop();
             members.close();
             try {
                 left.close();
@@ -435,6 +448,7 @@ public final class QuorateNode implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        modules.stop();
         members.close();
         background.shutdownNow();
         takeover.ifPresent(StandbyTakeover::close);

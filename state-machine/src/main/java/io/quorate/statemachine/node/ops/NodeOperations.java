@@ -54,11 +54,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,8 +80,9 @@ public final class NodeOperations implements AdminHandler {
     private final LocalNode node;
     private final OpenFailures unopened = new OpenFailures(System::nanoTime);
     private final ApplicationCatalog applications;
-    private final Map<String, Function<JsonNode, JsonNode>> reads = new TreeMap<>();
-    private final Map<String, Function<JsonNode, JsonNode>> changes = new TreeMap<>();
+    private final Map<String, Function<JsonNode, JsonNode>> reads = new ConcurrentHashMap<>();
+    private final Map<String, Function<JsonNode, JsonNode>> changes = new ConcurrentHashMap<>();
+    private final Map<String, Supplier<JsonNode>> statusFields = new ConcurrentHashMap<>();
 
     public NodeOperations(
             LocalNode node, ApplicationCatalog applications, PreloadOperations preloads, StandbyShippers shippers) {
@@ -158,6 +160,23 @@ public final class NodeOperations implements AdminHandler {
         changes.put(
                 AdminProtocol.HAND_OVER, arguments -> onGroup(arguments, group -> group.handOver(timeout(arguments))));
         changes.put("checkpoint", this::checkpoint);
+    }
+
+    /** Adds a module's operation, and returns what removes it. */
+    Runnable add(String operation, Function<JsonNode, JsonNode> handler, boolean audited) {
+        if (reads.containsKey(operation) || changes.containsKey(operation)) {
+            throw new IllegalStateException(
+                    "node " + node.identity().node() + " serves the operation '" + operation + "' already");
+        }
+        Map<String, Function<JsonNode, JsonNode>> table = audited ? changes : reads;
+        table.put(operation, handler);
+        return () -> table.remove(operation);
+    }
+
+    /** Adds a module's field to the status, and returns what removes it. */
+    Runnable addToStatus(String field, Supplier<JsonNode> value) {
+        statusFields.put(field, value);
+        return () -> statusFields.remove(field, value);
     }
 
     @Override
@@ -340,7 +359,9 @@ public final class NodeOperations implements AdminHandler {
             }
             descriptor.peers().forEach(peer -> others.add(peer.address()));
         }
-        if (!all) {
+        if (all) {
+            statusFields.forEach((field, value) -> answer.set(field, value.get()));
+        } else {
             others.forEach(answer.putArray("others")::add);
         }
         return answer;

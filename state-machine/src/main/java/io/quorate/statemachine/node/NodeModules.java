@@ -1,0 +1,17 @@
+package io.quorate.statemachine.node;
+
+import io.quorate.statemachine.node.ops.NodeModule;
+
+/** Attaches modules to a node. It is separate from {@link QuorateNode}, whose methods are stable. API: internal. */
+public final class NodeModules {
+    private NodeModules() {}
+
+    /**
+     * Runs a module for as long as the node serves. It never starts on a node that was closed or dismissed.
+     *
+     * @return what stops the module earlier; it may be run repeatedly
+     */
+    public static Runnable attach(QuorateNode node, NodeModule module) {
+        return node.modules().attach(module);
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.statemachine.node.ops;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.membership.MembershipService;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** What a serving node offers to a {@link NodeModule}. What the module adds is withdrawn when it stops. Thread-safe. */
+public interface ModuleContext {
+    /** The parts of the node's configuration that modules need. */
+    record Settings(Optional<TlsFiles> tls, Path dataDirectory, long diskReserveBytes) {}
+
+    PeerId self();
+
+    ClusterId cluster();
+
+    /** Returns the {@code host:port} at which others reach the node. */
+    String address();
+
+    Settings settings();
+
+    ShardHost shards();
+
+    /** Returns the node's member of the membership protocol, once it runs one. */
+    Optional<MembershipService> membership();
+
+    /** Returns the metadata if this node leads its shard. */
+    default Optional<MetadataShard> ledMetadata() {
+        return shards().find(MetadataShard.ID)
+                .filter(shard -> shard.status().leads())
+                .map(MetadataShard::new);
+    }
+
+    /** @throws AdminException {@code NOT_LEADER}, upon which callers look for the leader, unless this node leads the metadata shard */
+    default MetadataShard requireLedMetadata() {
+        return ledMetadata()
+                .orElseThrow(() -> new AdminException("NOT_LEADER", "this node does not lead the metadata shard"));
+    }
+
+    /**
+     * Serves an admin operation that changes nothing. The handler may block, and refuses with an {@link AdminException}. Calls that name
+     * another cluster do not reach it.
+     *
+     * @throws IllegalStateException if the node serves an operation of this name
+     */
+    void serveRead(String operation, UnaryOperator<JsonNode> handler);
+
+    /** As {@link #serveRead}, but each call is written to the audit log. */
+    void serveChange(String operation, UnaryOperator<JsonNode> handler);
+
+    /** Adds a field to the node's answer to a {@code status} of all its shards. */
+    void addToStatus(String field, Supplier<JsonNode> value);
+}

@@ -1,0 +1,156 @@
+package io.quorate.statemachine.node.ops;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.membership.MembershipService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts a node's modules in the order in which they were attached, and stops them in reverse. Thread-safe. */
+public final class ModuleHost {
+    private static final Logger log = LoggerFactory.getLogger(ModuleHost.class);
+
+    private final LocalNode node;
+    private final NodeOperations operations;
+    private final ModuleContext.Settings settings;
+    private final List<Attached> modules = new ArrayList<>();
+    private Optional<ShardHost> serving = Optional.empty();
+    private boolean stopped;
+
+    public ModuleHost(LocalNode node, NodeOperations operations, ModuleContext.Settings settings) {
+        this.node = node;
+        this.operations = operations;
+        this.settings = settings;
+    }
+
+    /** Starts the module now if the node serves, and throws what that throws. Returns what stops and detaches the module. */
+    public synchronized Runnable attach(NodeModule module) {
+        Attached attached = new Attached(module);
+        if (!stopped) {
+            serving.ifPresent(attached::start);
+            modules.add(attached);
+        }
+        return () -> detach(attached);
+    }
+
+    private synchronized void detach(Attached attached) {
+        modules.remove(attached);
+        attached.stop();
+    }
+
+    /** Starts the modules. The node serves without one that fails to start. */
+    public synchronized void start(ShardHost shards) {
+        serving = Optional.of(shards);
+        for (Attached attached : modules) {
+            try {
+                attached.start(shards);
+            } catch (RuntimeException e) {
+                log.error("[{}] a module cannot start", node.identity().node(), e);
+            }
+        }
+    }
+
+    /** Stops the modules permanently. */
+    public synchronized void stop() {
+        stopped = true;
+        while (!modules.isEmpty()) {
+            detach(modules.get(modules.size() - 1));
+        }
+    }
+
+    /** One module, and what it has added to the node. */
+    private final class Attached implements ModuleContext {
+        private final NodeModule module;
+        private final List<Runnable> withdrawals = new ArrayList<>();
+        private volatile ShardHost shards;
+        private boolean running;
+
+        Attached(NodeModule module) {
+            this.module = module;
+        }
+
+        void start(ShardHost served) {
+            shards = served;
+            running = true;
+            try {
+                module.start(this);
+            } catch (RuntimeException e) {
+                stop();
+                throw e;
+            }
+        }
+
+        void stop() {
+            if (!running) {
+                return;
+            }
+            running = false;
+            withdrawals.forEach(Runnable::run);
+            try {
+                module.stop();
+            } catch (RuntimeException e) {
+                log.error("[{}] a module failed to stop", node.identity().node(), e);
+            }
+        }
+
+        private void add(Supplier<Runnable> addition) {
+            synchronized (ModuleHost.this) {
+                if (running) {
+                    withdrawals.add(addition.get());
+                }
+            }
+        }
+
+        @Override
+        public PeerId self() {
+            return node.identity().peer();
+        }
+
+        @Override
+        public ClusterId cluster() {
+            return node.identity().cluster().orElseThrow();
+        }
+
+        @Override
+        public String address() {
+            return node.address();
+        }
+
+        @Override
+        public Settings settings() {
+            return settings;
+        }
+
+        @Override
+        public ShardHost shards() {
+            return shards;
+        }
+
+        @Override
+        public Optional<MembershipService> membership() {
+            return node.membership();
+        }
+
+        @Override
+        public void serveRead(String operation, UnaryOperator<JsonNode> handler) {
+            add(() -> operations.add(operation, handler, false));
+        }
+
+        @Override
+        public void serveChange(String operation, UnaryOperator<JsonNode> handler) {
+            add(() -> operations.add(operation, handler, true));
+        }
+
+        @Override
+        public void addToStatus(String field, Supplier<JsonNode> value) {
+            add(() -> operations.addToStatus(field, value));
+        }
+    }
+}
