@@ -48,7 +48,7 @@ final class ReplicaLoop {
     private final EventLoop loop;
     private final ClientWrites writes;
     private final LogWorker disk;
-    private final PeerLinks links;
+    private final ReplicaLinks links;
     private final Handover handover;
     private final SnapshotFetch fetch;
     private final LoopConditions conditions = new LoopConditions();
@@ -85,7 +85,7 @@ final class ReplicaLoop {
         this.loop = new EventLoop(parts.threads().loops());
         this.writes = new ClientWrites(self, core);
         this.disk = new LogWorker(replicaLog, core, parts.threads(), this::post);
-        this.links = new PeerLinks(parts, file, name);
+        this.links = new ReplicaLinks(parts, file, name);
         this.handover = new Handover(self, core);
         this.fetch = new SnapshotFetch(parts);
         publish();

@@ -10,14 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the addresses of a replica's peers, and sends packets to them. The event loop owns it. */
-final class PeerLinks {
-    private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
+final class ReplicaLinks {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaLinks.class);
 
     private final GroupParts parts;
     private final String name;
     private ReplicaFile file;
 
-    PeerLinks(GroupParts parts, ReplicaFile file, String name) {
+    ReplicaLinks(GroupParts parts, ReplicaFile file, String name) {
         this.parts = parts;
         this.file = file;
         this.name = name;
