@@ -101,22 +101,23 @@ public final class HostContext implements EngineContext {
 
     /** Returns the group of a shard that is served. */
     public Optional<ConsensusGroup> group(UUID group) {
-        return host.lives().find(group).map(served -> served.shard().group());
+        return host.lives().served().find(group).map(served -> served.shard().group());
     }
 
     /** Returns the groups of all served shards, of whatever engine. */
     public Stream<ConsensusGroup> groups() {
-        return host.lives().all().stream().map(served -> served.shard().group());
+        return host.lives().served().all().stream().map(served -> served.shard().group());
     }
 
     /** Returns the members of all served shards, except this node. */
     public Set<Peer> otherPeers() {
-        return host.lives().otherPeers();
+        return host.lives().served().otherPeers();
     }
 
     /** Writes a checkpoint of a served shard. */
     public CompletableFuture<Lsn> checkpoint(UUID group) {
         return host.lives()
+                .served()
                 .find(group)
                 .map(served -> served.shard().checkpoint(ShardCheckpoints.PATIENCE))
                 .orElseGet(() -> CompletableFuture.failedFuture(new GroupClosedException(group.toString())));

@@ -29,7 +29,7 @@ final class OtherMembers implements MissingEntries {
 
     @Override
     public CompletableFuture<List<LogEntry>> read(Lsn from, boolean wholeSegment) {
-        List<Peer> others = lives.find(group).stream()
+        List<Peer> others = lives.served().find(group).stream()
                 .flatMap(hosted -> hosted.shard().status().peers().stream())
                 .filter(peer -> !peer.id().equals(self))
                 .sorted(Comparator.comparing(peer -> !helpful.equals(Optional.of(peer.id()))))

@@ -58,7 +58,7 @@ record PeerService(
     }
 
     private ShardReplica find(PeerMessage.Call call) {
-        Optional<ShardLives.Served> hosted = lives.find(call.group());
+        Optional<ServedReplicas.Served> hosted = lives.served().find(call.group());
         if (!call.cluster().equals(config.cluster()) || hosted.isEmpty()) {
             throw new ReadUnavailableException(
                     RejectReason.WRONG_IDENTITY,

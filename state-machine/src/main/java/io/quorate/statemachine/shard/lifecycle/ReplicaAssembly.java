@@ -19,7 +19,7 @@ import java.util.function.Function;
 
 /** Puts together what serves a shard, when its engine is about to open its group. */
 record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext node) {
-    ShardLives.Served of(
+    ServedReplicas.Served of(
             ShardFile file, EntryMarks marks, MissingEntries others, Function<ReplicaDriver, ConsensusGroup> engine) {
         ShardDescriptor descriptor = file.descriptor();
         UUID group = descriptor.groupId();
@@ -42,7 +42,7 @@ record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext
         driver.runAs(config.self().toString());
         ShardReplica shard = new ShardReplica(driver, engine.apply(driver), committed, node);
         driver.listen(shard);
-        return new ShardLives.Served(
+        return new ServedReplicas.Served(
                 shard,
                 driver,
                 new EntrySkips(driver, health, marks),

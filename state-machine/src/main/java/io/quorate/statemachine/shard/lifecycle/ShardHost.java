@@ -108,7 +108,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         PeriodicWork.start(
                 scheduler,
                 self + "the look whether shards move",
-                lives::watchProgress,
+                lives.served()::watchProgress,
                 WATCH_SECONDS,
                 TimeUnit.SECONDS);
         log.info("[{}] serves {} shards at {}", settings.self(), all().size(), settings.address());
@@ -118,7 +118,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         alone.checkNotRefused();
     }
 
-    private ShardLives.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
+    private ServedReplicas.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
         UUID id = file.descriptor().groupId();
         return new ReplicaAssembly(settings, directory, nodeContext())
                 .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
@@ -135,7 +135,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 new ReplicaHealth(shard.consensus()));
         CheckpointSchedule schedule =
                 new CheckpointSchedule(settings.checkpointInterval(), settings.checkpointBytes(), System.nanoTime());
-        lives.attach(new MultiMasterReplica(shard, group, store, nodeContext(), schedule));
+        lives.served().attach(new MultiMasterReplica(shard, group, store, nodeContext(), schedule));
         return store;
     }
 
@@ -193,7 +193,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     /** Has this replica begin the first election of a new shard; does nothing if there has been one. */
     public void leadFirst(UUID group) {
-        lives.find(group).ifPresent(hosted -> hosted.shard().group().campaign());
+        lives.served().find(group).ifPresent(hosted -> hosted.shard().group().campaign());
     }
 
     /** Closes and opens a shard's group. If that fails, it is tried again in the background. */
@@ -224,12 +224,12 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     /** Returns the entry at which a replica is halted by its application or by a hold. */
     public Optional<HaltedEntry> parkedEntry(UUID group) {
-        return lives.find(group).flatMap(hosted -> hosted.skips().parked());
+        return lives.served().find(group).flatMap(hosted -> hosted.skips().parked());
     }
 
     /** Returns what a replica was told about single entries; nothing if it is not served. */
     public Collection<SkipMark> entryMarks(UUID group) {
-        return lives.find(group).map(hosted -> hosted.skips().marks()).orElse(List.of());
+        return lives.served().find(group).map(hosted -> hosted.skips().marks()).orElse(List.of());
     }
 
     /**
@@ -243,12 +243,12 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     private void tick() {
         long now = System.nanoTime();
-        if (now - tickedAtNanos < lives.all().size() * TICK_NANOS_PER_SHARD) {
+        if (now - tickedAtNanos < lives.served().all().size() * TICK_NANOS_PER_SHARD) {
             return;
         }
         tickedAtNanos = now;
         disk.look();
-        for (ShardLives.Served hosted : lives.all()) {
+        for (ServedReplicas.Served hosted : lives.served().all()) {
             hosted.shard().tick(now);
             if (hosted.shard().ranOutOfSpace()) {
                 lives.wantReopened(hosted.shard().descriptor().groupId());
@@ -257,7 +257,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 checkpoint(hosted.shard(), hosted.checkpoints());
             }
         }
-        for (MultiMasterReplica replica : lives.multiMaster()) {
+        for (MultiMasterReplica replica : lives.served().multiMaster()) {
             if (replica.health().ranOutOfSpace()) {
                 lives.wantReopened(replica.descriptor().groupId());
             }
@@ -292,12 +292,12 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     @Override
     public Optional<HostedShard> find(ShardId shard) {
-        return lives.replica(shard);
+        return lives.served().replica(shard);
     }
 
     @Override
     public Collection<HostedShard> all() {
-        return lives.replicas();
+        return lives.served().replicas();
     }
 
     HostSettings settings() {
@@ -333,13 +333,13 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     @Override
     public void close() throws IOException {
         stopping = true;
-        lives.replicas().forEach(HostedShard::close);
+        lives.served().replicas().forEach(HostedShard::close);
         ClosingGroups.awaitAnswers(
-                lives.all().stream().map(ShardLives.Served::shard).toList());
+                lives.served().all().stream().map(ServedReplicas.Served::shard).toList());
         try {
             closeEngines();
         } finally {
-            lives.all().forEach(hosted -> hosted.shard().abandon());
+            lives.served().all().forEach(hosted -> hosted.shard().abandon());
             preloads.close();
             peers.close();
             executors.close();

@@ -1,16 +1,12 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.EntryMarks;
-import io.quorate.statemachine.shard.apply.EntrySkips;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.apply.SkipRefusedException;
 import io.quorate.statemachine.shard.health.HaltedEntry;
-import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
 import io.quorate.topology.Generation;
-import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusEngine;
@@ -19,17 +15,14 @@ import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,22 +34,12 @@ import org.slf4j.LoggerFactory;
 final class ShardLives {
     private static final Logger log = LoggerFactory.getLogger(ShardLives.class);
 
-    /** A shard that is served: what belongs to it ends with it. */
-    record Served(ShardReplica shard, ReplicaDriver driver, EntrySkips skips, CheckpointSchedule checkpoints) {}
-
     private final HostSettings config;
     private final HostDirectory directory;
     private final AdmittedGroups groups;
     private final PreloadTable preloads;
     private final BiFunction<ShardFile, Function<ReplicaDriver, ConsensusGroup>, Served> makes;
-    /** By group: made when its engine attaches it. */
-    private final Map<UUID, Served> served = new ConcurrentHashMap<>();
-
-    /** The same for shards without a leader. */
-    private final Map<UUID, MultiMasterReplica> multiMaster = new ConcurrentHashMap<>();
-
-    /** The group that was attached last for each shard. */
-    private final Map<ShardId, UUID> groupOf = new ConcurrentHashMap<>();
+    private final ServedReplicas served;
 
     private final Map<UUID, ShardFile> files = new ConcurrentHashMap<>();
     private final Reopening reopening = new Reopening();
@@ -89,6 +72,7 @@ final class ShardLives {
         this.groups = groups;
         this.preloads = preloads;
         this.makes = makes;
+        this.served = new ServedReplicas(config.self(), groups);
     }
 
     /** Reads what is to be served; before any group is opened. */
@@ -109,53 +93,17 @@ final class ShardLives {
     /** An engine asks for the replica of a group that it opens. */
     ReplicaDriver attach(UUID group, Function<ReplicaDriver, ConsensusGroup> create) {
         Served fresh = makes.apply(file(group), create);
-        served.put(group, fresh);
-        groupOf.put(fresh.shard().descriptor().shard(), group);
+        served.attach(group, fresh);
         return fresh.driver();
     }
 
-    /** An engine opens the replica of a shard without a leader. */
-    void attach(MultiMasterReplica replica) {
-        multiMaster.put(replica.descriptor().groupId(), replica);
-        groupOf.put(replica.descriptor().shard(), replica.descriptor().groupId());
-    }
-
-    /** Returns the replica of a shard, of whatever kind, in constant time. */
-    Optional<HostedShard> replica(ShardId shard) {
-        return Optional.ofNullable(groupOf.get(shard))
-                .map(group -> find(group).<HostedShard>map(Served::shard).orElseGet(() -> multiMaster.get(group)));
-    }
-
-    Collection<MultiMasterReplica> multiMaster() {
-        return multiMaster.values();
-    }
-
-    /** Returns the replicas of all kinds. */
-    List<HostedShard> replicas() {
-        List<HostedShard> all = new ArrayList<>(multiMaster.values());
-        served.values().forEach(hosted -> all.add(hosted.shard()));
-        return all;
-    }
-
-    private boolean isServed(UUID group) {
-        return served.containsKey(group) || multiMaster.containsKey(group);
-    }
-
-    private void closeMultiMaster(UUID group) throws IOException {
-        MultiMasterReplica replica = multiMaster.get(group);
-        if (replica != null) {
-            replica.close();
-            engine(replica.descriptor()).close(group);
-        }
+    ServedReplicas served() {
+        return served;
     }
 
     /** Returns the engine that replicates a shard. */
     ConsensusEngine engine(ShardDescriptor shard) throws IOException {
         return groups.engines().of(shard);
-    }
-
-    Optional<Served> find(UUID group) {
-        return Optional.ofNullable(served.get(group));
     }
 
     /** Of the shards that this node has, whether opened or not. */
@@ -166,30 +114,6 @@ final class ShardLives {
                 .toList();
     }
 
-    Collection<Served> all() {
-        return served.values();
-    }
-
-    /** Members of all served shards but this node. */
-    Set<Peer> otherPeers() {
-        return all().stream()
-                .flatMap(hosted -> hosted.shard().group().peers().stream())
-                .filter(peer -> !peer.id().equals(config.self()))
-                .collect(Collectors.toSet());
-    }
-
-    /** Looks whether logs and applications move. Called about once a second, by one thread. */
-    void watchProgress() {
-        long now = System.nanoTime();
-        for (Served hosted : served.values()) {
-            try {
-                hosted.shard().watch(now);
-            } catch (RuntimeException e) {
-                log.debug("[{}] a shard that is being closed cannot be looked at", config.self(), e);
-            }
-        }
-    }
-
     /** Opens the groups that are not open yet, and resumes what a crash interrupted; once the port is open. */
     synchronized void recover() throws IOException {
         for (ShardDescriptor shard : descriptors()) {
@@ -198,8 +122,8 @@ final class ShardLives {
             if (!engine.holds(shard.groupId())) {
                 continue; // CREATING: its creator asks again
             }
-            if (!isServed(shard.groupId())) {
-                addGroup(file);
+            if (!served.contains(shard.groupId())) {
+                served.open(file);
             } else if (file.founds() && engine instanceof PortEngine port && port.isUnconfigured(shard.groupId())) {
                 // crashed before its first configuration entry: Ratis forgot the members, the vote is kept
                 reopen(file);
@@ -219,26 +143,15 @@ final class ShardLives {
     /** Where it fails, it is tried again until it works: nobody else would, and the shard would stay closed until a restart. */
     private void reopen(ShardFile file) throws IOException {
         UUID group = file.descriptor().groupId();
-        Served before = served.get(group);
         reopening.done(group);
         try {
-            if (before != null) {
-                close(group, before);
-            }
-            closeMultiMaster(group);
+            served.close(file.descriptor());
             directory.checkHeld(file, engine(file.descriptor()));
-            addGroup(file);
+            served.open(file);
         } catch (IOException | RuntimeException e) {
             reopening.want(group);
             throw e;
         }
-    }
-
-    /** Closes a shard's group and answers the callers that wait for it. */
-    private void close(UUID group, Served hosted) throws IOException {
-        hosted.shard().close();
-        engine(hosted.shard().descriptor()).close(group);
-        hosted.shard().abandon();
     }
 
     /** From now on a shard is to be opened anew, until that works; may be repeated. */
@@ -278,16 +191,13 @@ final class ShardLives {
 
     /** As {@link ShardHost#holdEntry}. */
     synchronized Optional<HaltedEntry> holdEntry(UUID group, Lsn lsn, int attempt) throws IOException {
-        Served shard = served.get(group);
-        if (shard == null) {
-            throw new SkipRefusedException("does not serve it", true);
-        }
+        Served shard = served.find(group).orElseThrow(() -> new SkipRefusedException("does not serve it", true));
         return shard.skips().hold(lsn, attempt);
     }
 
     /** As {@link ShardHost#settleEntry}. */
     synchronized void settleEntry(UUID group, SkipMark mark) throws IOException {
-        Served shard = served.get(group);
+        Served shard = served.find(group).orElse(null);
         if (shard == null) {
             marks(group).put(mark);
         } else if (shard.skips().settle(mark)) {
@@ -367,7 +277,7 @@ final class ShardLives {
             OfferedShards.checkSameKind(config, known.descriptor(), descriptor);
         }
         if (known != null && known.state() == ShardFile.State.OPEN) {
-            if (!isServed(descriptor.groupId())) {
+            if (!served.contains(descriptor.groupId())) {
                 reopen(known); // its removal broke off before anything was deleted
             }
             return;
@@ -388,11 +298,11 @@ final class ShardLives {
         ShardFile file = new ShardFile(descriptor, ShardFile.State.CREATING, resumed ? known.founds() : founds, memory);
         UUID group = descriptor.groupId();
         note(file);
-        if (!isServed(group)) {
+        if (!served.contains(group)) {
             if (!(engine(descriptor) instanceof PortEngine)) {
                 directory.firstState(group).moveCheckpointTo(directory.checkpoints(group));
             }
-            addGroup(file);
+            served.open(file);
         }
         note(file.withState(ShardFile.State.OPEN));
         log.info(
@@ -424,25 +334,6 @@ final class ShardLives {
                 .toList();
     }
 
-    /** Where it fails, what was served before stays: a closed replica that says what is wrong with it, or nothing. */
-    private void addGroup(ShardFile file) throws IOException {
-        UUID group = file.descriptor().groupId();
-        Served before = served.get(group);
-        MultiMasterReplica earlier = multiMaster.get(group);
-        try {
-            groups.open(file);
-        } catch (IOException | RuntimeException e) {
-            multiMaster.compute(group, (key, made) -> earlier);
-            Served unopened = served.get(group);
-            served.compute(group, (key, made) -> before);
-            if (unopened != null && unopened != before) {
-                unopened.shard().close();
-                unopened.shard().abandon();
-            }
-            throw e;
-        }
-    }
-
     /** As {@link ShardHost#remove(ShardId, Generation)}. */
     synchronized void remove(ShardId shard, Generation last) throws IOException {
         for (ShardFile file : lives(shard)) {
@@ -470,14 +361,7 @@ final class ShardLives {
         }
         UUID group = file.descriptor().groupId();
         preloads.end(group);
-        Served hosted = served.get(group);
-        if (hosted != null) {
-            close(group, hosted);
-            served.remove(group);
-        }
-        closeMultiMaster(group);
-        multiMaster.remove(group);
-        groupOf.remove(file.descriptor().shard(), group);
+        served.remove(file.descriptor());
         ConsensusEngine engine = engine(file.descriptor());
         ShardFile removing = file;
         if (file.state() != ShardFile.State.REMOVING) {

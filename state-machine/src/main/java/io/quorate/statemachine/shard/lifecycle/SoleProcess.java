@@ -70,12 +70,15 @@ final class SoleProcess {
     private Collection<Peer> members() {
         Set<Peer> members = new HashSet<>();
         for (ShardDescriptor descriptor : lives.descriptors()) {
-            List<Peer> configured = lives.find(descriptor.groupId())
+            List<Peer> configured = lives.served()
+                    .find(descriptor.groupId())
                     .map(hosted -> hosted.shard().status().peers())
                     .orElse(List.of());
             members.addAll(configured.isEmpty() ? descriptor.peers() : configured);
         }
-        lives.multiMaster().forEach(replica -> members.addAll(replica.status().peers()));
+        lives.served()
+                .multiMaster()
+                .forEach(replica -> members.addAll(replica.status().peers()));
         return members;
     }
 
@@ -99,10 +102,10 @@ final class SoleProcess {
             refusal = Optional.of(why);
         }
         log.error("[{}] {}", config.self(), why);
-        Collection<ShardLives.Served> all = lives.all();
+        Collection<ServedReplicas.Served> all = lives.served().all();
         all.forEach(hosted -> hosted.shard().refuse(why));
-        lives.multiMaster().forEach(replica -> replica.health().refuse(why));
-        ClosingGroups.begin(lives.replicas().stream()
+        lives.served().multiMaster().forEach(replica -> replica.health().refuse(why));
+        ClosingGroups.begin(lives.served().replicas().stream()
                 .map(replica -> (Runnable) () -> close(replica.descriptor()))
                 .toList());
     }
