@@ -476,6 +476,32 @@ public final class ClusterAdmin implements AutoCloseable {
         return members.remove(new MemberCondition(expected, MemberCondition.Scope.MEMBERS_AT_LEADER), node);
     }
 
+    /**
+     * Gives the node at an address the place and role of a shard's member, which may be dead, alive or the leader. The newcomer catches up
+     * before it votes, and the timeout counts from its last progress. If the call fails, the shard may have both members or neither until
+     * it is repeated.
+     *
+     * @return the members afterwards
+     * @throws AdminException {@code UNKNOWN_PEER} if neither node is a member; {@code REFUSED} if the newcomer has a place of its own in
+     *     the shard; {@link ShardMembers#CHANGED} if another caller changes the members meanwhile
+     */
+    public ShardMembers replacePeer(ShardId shard, NodeId old, String address) {
+        MemberCondition asFound = new MemberCondition(members(shard), MemberCondition.Scope.GENERATION);
+        return new PeerReplacement(calls, members, progress, asFound, old).by(address);
+    }
+
+    /**
+     * As {@link #replacePeer(ShardId, NodeId, String)}, but only while the members differ from the expected ones by nothing but this
+     * replacement. The leader compares them atomically with each step.
+     *
+     * @throws AdminException {@link ShardMembers#CHANGED} if they differ; {@code UNSUPPORTED} if the leader runs a version that cannot
+     *     compare
+     */
+    public ShardMembers replacePeer(ShardMembers expected, NodeId old, String address) {
+        MemberCondition condition = new MemberCondition(expected, MemberCondition.Scope.MEMBERS_AT_LEADER);
+        return new PeerReplacement(calls, members, progress, condition, old).by(address);
+    }
+
     /** Makes an observer of a shard a voter, once it has caught up. */
     public void promotePeer(ShardId shard, NodeId node) {
         members.promote(shard, node);

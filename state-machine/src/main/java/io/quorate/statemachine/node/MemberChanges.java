@@ -173,6 +173,13 @@ final class MemberChanges {
         return condition.expected().with(peer);
     }
 
+    /** Gives a node of the cluster its role without recording that in the metadata; returns the expected members with it. */
+    ShardMembers admit(MemberCondition condition, Peer peer) {
+        JoiningPeer joining = new JoiningPeer(calls, condition, peer.id().node());
+        admit(condition.shard(), joining, peer, peer.address(), calls.deadline());
+        return condition.expected().with(peer);
+    }
+
     private void admit(ShardId shard, JoiningPeer joining, Peer peer, String address, long deadline) {
         Role role = peer.role();
         boolean vote = role == Role.VOTER;
@@ -320,7 +327,7 @@ final class MemberChanges {
      *
      * @return the leader's last status
      */
-    private JsonNode noteMembers(ShardId shard, long deadline) {
+    JsonNode noteMembers(ShardId shard, long deadline) {
         return calls.eventually(deadline, "the members of shard " + shard + " to be recorded", () -> {
             JsonNode leader = leader(shard);
             ObjectNode arguments = ClusterCalls.none()
@@ -372,6 +379,12 @@ final class MemberChanges {
                 .put(AdminProtocol.ABSENT_AT, after.path("committedIndex").asLong());
         forget(shard, close, member(before, node).orElse(known));
         return condition.expected().without(node);
+    }
+
+    /** Removes a member without recording that in the metadata or deleting its replica. */
+    void takeOut(MemberCondition condition, Peer member) {
+        long deadline = calls.deadline();
+        calls.eventually(deadline, "removal of " + member.id().node(), () -> takeOut(condition, member, deadline));
     }
 
     /**

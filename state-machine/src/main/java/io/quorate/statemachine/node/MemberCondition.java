@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -78,6 +79,17 @@ record MemberCondition(ShardMembers expected, Scope scope) {
             throw changed(expected, seen);
         }
         return seen;
+    }
+
+    /** Checks that the members differ from the expected ones only by the steps of one replacement. */
+    void checkReplacement(ShardMembers seen, NodeId old, PeerId newcomer) {
+        boolean oldIsUnexpected = seen.on(old)
+                .filter(peer -> !peer.id().equals(newcomer) && !expected.peers().contains(peer))
+                .isPresent();
+        ShardMembers others = seen.without(old).without(newcomer.node());
+        if (oldIsUnexpected || !others.equals(expected.without(old).without(newcomer.node()))) {
+            throw changed(expected, seen);
+        }
     }
 
     static AdminException changed(ShardMembers expected, ShardMembers seen) {

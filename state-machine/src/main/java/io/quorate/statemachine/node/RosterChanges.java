@@ -17,6 +17,7 @@ import io.quorate.wal.engine.ReplicaRoster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -76,9 +77,51 @@ final class RosterChanges {
         });
     }
 
+    /** Returns the replica that an unfinished replacement has added in place of the one on a node. */
+    Optional<Peer> successorOf(NodeId old) {
+        JsonNode document = calls.onLeader(
+                MetadataShard.ID, AdminProtocol.ROSTER_CHANGE, arguments().put("dryRun", true), calls.deadline());
+        ReplicaRoster roster = RosterJson.read(document);
+        return roster.peers().stream()
+                .filter(peer -> roster.joined().get(peer) == roster.version())
+                .filter(peer -> document.path(RosterJson.REPLACES).asText().equals(old.value()))
+                .findFirst();
+    }
+
+    /** Adds the newcomer, and removes the replica on the old node once the newcomer has caught up. Returns the members afterwards. */
+    ShardMembers replace(NodeId old, Peer newcomer) {
+        ShardMembers seen = new ShardMembers(
+                shard.shard(), shard.generation(), decide(arguments()).joined().keySet());
+        if (condition.scope() != MemberCondition.Scope.GENERATION) {
+            condition.checkReplacement(seen, old, newcomer.id());
+        }
+        Optional<Peer> leaving = seen.on(old).filter(peer -> !peer.id().equals(newcomer.id()));
+        if (leaving.isEmpty() && !seen.has(newcomer.id())) {
+            throw PeerReplacement.notAMember(shard.shard(), old);
+        }
+        if (leaving.isPresent() && seen.has(newcomer.id()) && !successorOf(old).equals(Optional.of(newcomer))) {
+            throw PeerReplacement.alreadyAMember(
+                    shard.shard(), old, newcomer.id().node());
+        }
+        expecting(seen).add(newcomer, arguments().put(RosterJson.REPLACES, old.value()));
+        progress.accept("completing the replacement of " + old + " in shard " + shard.shard());
+        if (!newcomer.id().node().equals(old)) {
+            leaving.or(() -> condition.expected().on(old)).ifPresent(expecting(seen.with(newcomer))::remove);
+        }
+        return seen.without(old).with(newcomer);
+    }
+
+    private RosterChanges expecting(ShardMembers members) {
+        return new RosterChanges(calls, shard, condition.withMembers(members), progress);
+    }
+
     void add(Peer peer) {
+        add(peer, arguments());
+    }
+
+    private void add(Peer peer, ObjectNode change) {
         new EngineChecks(calls).checkJoining(shard, shard.peers(), peer, calls.deadline());
-        ReplicaRoster roster = decide(arguments().set("add", DescriptorJson.write(peer)));
+        ReplicaRoster roster = decide(change.set("add", DescriptorJson.write(peer)));
         try {
             open(peer, roster);
         } catch (AdminException e) {

@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import java.util.Collections;
@@ -38,6 +39,10 @@ public record ShardMembers(ShardId shard, Generation generation, Set<Peer> peers
     /** The member on a node, if there is one. */
     public Optional<Peer> on(NodeId node) {
         return peers.stream().filter(peer -> peer.id().node().equals(node)).findFirst();
+    }
+
+    boolean has(PeerId id) {
+        return peers.stream().anyMatch(peer -> peer.id().equals(id));
     }
 
     /** The configuration in which this peer is its node's member. */

@@ -21,7 +21,7 @@ public final class RosterOperations {
     private RosterOperations() {}
 
     /**
-     * {@code {shard, generation, add?, remove?, expected?}}: adds a peer, removes the replica on a node, or only reads. Answers with the
+     * {@code {shard, generation, add?, replaces?, remove?, expected?}}: adds a peer, removes the replica on a node, or only reads. Answers with the
      * roster; a change that was made already is a no-op.
      */
     public static JsonNode change(MetadataShard metadata, JsonNode arguments) {
@@ -41,7 +41,9 @@ public final class RosterOperations {
         ReplicaRoster before = stored.map(RosterJson::read)
                 .orElseGet(() -> ReplicaRoster.founding(record.descriptor().peers()));
         ReplicaRoster after = changed(shard, before, arguments);
+        ObjectNode written = stored.filter(found -> after.equals(before)).orElseGet(() -> RosterJson.write(after));
         if (!after.equals(before)) {
+            replaced(arguments).ifPresent(node -> written.put(RosterJson.REPLACES, node.value()));
             if (ExpectedMembers.read(arguments, record.descriptor())
                     .filter(expected -> !expected.equals(before.joined().keySet()))
                     .isPresent()) {
@@ -53,20 +55,32 @@ public final class RosterOperations {
             List<Peer> joining = new ArrayList<>(after.peers());
             joining.removeAll(before.peers());
             List<MetadataShard.Change> changes = new ArrayList<>(new NodeRegistry(metadata).joining(joining));
-            changes.add(new MetadataShard.Change(key, stored, Optional.of(RosterJson.write(after))));
+            changes.add(new MetadataShard.Change(key, stored, Optional.of(written)));
             changes.add(new MetadataShard.Change(
                     record.key(),
                     document,
                     Optional.of(record.withMembers(after.peers()).write())));
             metadata.replaceAll(changes);
         }
-        return RosterJson.write(after);
+        return written;
+    }
+
+    private static Optional<NodeId> replaced(JsonNode arguments) {
+        return Optional.ofNullable(arguments.path(RosterJson.REPLACES).textValue())
+                .map(node -> DescriptorJson.parse(() -> new NodeId(node)));
     }
 
     private static ReplicaRoster changed(String shard, ReplicaRoster roster, JsonNode arguments) {
         if (arguments.has("add")) {
             Peer peer = DescriptorJson.readPeer(arguments.path("add"));
             Optional<Peer> present = roster.on(peer.id().node());
+            boolean wiped =
+                    present.filter(earlier -> !earlier.id().equals(peer.id())).isPresent();
+            if (wiped
+                    && roster.joined().size() > 1
+                    && replaced(arguments).equals(Optional.of(peer.id().node()))) {
+                return roster.without(present.get()).with(peer);
+            }
             if (present.isPresent() && !present.get().equals(peer)) {
                 throw new AdminException(
                         "REFUSED",

@@ -10,6 +10,9 @@ import java.util.Map;
 
 /** The JSON form of a gossip shard's replicas: {@code {version, peers: [{id, address, role, joined}]}}. */
 public final class RosterJson {
+    /** An optional field: the node whose place the replica that this version added is taking. */
+    public static final String REPLACES = "replaces";
+
     private RosterJson() {}
 
     /** Returns the key of a shard's roster in the metadata. It is absent until the first change. */
