@@ -44,6 +44,9 @@ final class MetricHelp {
             Map.entry(
                     "quorate_standby_answer_seconds",
                     "Until a standby had what it was sent on the disks of a majority."),
+            Map.entry("quorate_arbiter_fenced", "1 while this replica of a shard with an arbiter holds no lease."),
+            Map.entry(
+                    "quorate_arbiter_problems", "Number of problems that stand in the way of an automatic promotion."),
             Map.entry("quorate_standby_lag_entries", "Entries that the standby lacks, on the leader."),
             Map.entry("quorate_standby_lag_bytes", "Bytes of log that the standby lacks, roughly."),
             Map.entry("quorate_standby_lag_seconds", "Since the standby had everything, or since this leader sends."),

@@ -26,6 +26,11 @@ public interface ShardShipping {
     /** Whether the shard is a standby, and the lives of its log, as this replica knows them. */
     Standing standing();
 
+    /** Returns the guard's side of the replica. Every replica of a node has one. */
+    default ShardFencing fencing() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot be fenced");
+    }
+
     /** As {@link io.quorate.wal.log.ReplicatedLog#tail}, with the entries that are the log's own. */
     CompletableFuture<LogSlice> tail(Lsn from, SliceLimits limits, Duration wait);
 

@@ -13,6 +13,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog;
+import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.slot.Slots;
 import io.quorate.wal.stripe.StripedObjects;
@@ -110,6 +111,10 @@ public final class BatchSequencer {
         }
         if (record.kind() == EntryKind.STATE) { // a batch of nothing else never comes here
             return new Rejected(RejectReason.GAP, "a part of a state came among other records; to be sent again");
+        }
+        if (record.kind() == EntryKind.GUARD) {
+            Optional<Rejected> objection = followed.changeGuard(ShardGuard.Swap.decode(record.payload()));
+            return objection.isPresent() ? objection.get() : new Committed(applied(), ApplyResult.OK);
         }
         if (record.kind() == EntryKind.DEMOTE) {
             if (!followed.isStandby() && versions.current().featureLevel() >= VersionSupport.DIVERGENCE) {

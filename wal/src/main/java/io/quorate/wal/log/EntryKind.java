@@ -2,7 +2,7 @@ package io.quorate.wal.log;
 
 /**
  * What a record asks for. Only {@link #USER} reaches the user's apply function. Every kind takes an LSN, but {@link #SHIPPED} and {@link
- * #STATE}, which carry what has its LSN already, and {@link #DEMOTE}.
+ * #STATE}, which carry what has its LSN already, {@link #DEMOTE} and {@link #GUARD}.
  */
 public enum EntryKind {
     /** A command for the application. */
@@ -29,7 +29,9 @@ public enum EntryKind {
      */
     DEMOTE(9),
     /** Changes a striped object, from feature level 3 on. Payload: {@code StripeCommand}. Outside of any session. */
-    STRIPE(10);
+    STRIPE(10),
+    /** Changes the shard's guard, from feature level 8 on. Payload: {@code ShardGuard.Swap}. Outside of any session. */
+    GUARD(11);
 
     private static final EntryKind[] BY_CODE = values();
 
@@ -46,7 +48,7 @@ public enum EntryKind {
 
     /** Whether an entry of its kind has a place in the log of its own. */
     public boolean takesLsn() {
-        return this != SHIPPED && this != STATE && this != DEMOTE;
+        return this != SHIPPED && this != STATE && this != DEMOTE && this != GUARD;
     }
 
     /** True for what only a replica may submit, after checks of its own: refused from clients. */

@@ -31,8 +31,11 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
      */
     public static final int ENGINES = 7;
 
+    /** From this feature level on a shard may have a guard, with which an arbiter fences a primary and holds back its standby. */
+    public static final int FAILOVER = 8;
+
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */
-    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, ENGINES);
+    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, FAILOVER);
 
     public VersionSupport {
         Objects.requireNonNull(featureLevels, "featureLevels");

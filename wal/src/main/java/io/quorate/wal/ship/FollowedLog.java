@@ -1,5 +1,7 @@
 package io.quorate.wal.ship;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
@@ -27,6 +29,7 @@ import java.util.UUID;
  *     24    8  {@link Standing#fork}, 0 for none
  *     32    .  {@link LogHistory}
  *      .    8  {@link Standing#epoch}; earlier builds leave it out and pass over it, so nothing that is applied may depend on it
+ *      .    .  {@link ShardGuard}, only if the shard has one; the version is 2 then
  *    end    4  CRC32C of all before
  * </pre>
  *
@@ -35,6 +38,7 @@ import java.util.UUID;
 public final class FollowedLog {
     private static final int MAGIC = 0x51464c57;
     private static final int VERSION = 1;
+    private static final int GUARDED_VERSION = 2;
     private static final int HEADER_BYTES = 32;
     private static final int ALL = -1;
     private static final int PROMOTION_BYTES = 2 * Long.BYTES + 1;
@@ -57,6 +61,8 @@ public final class FollowedLog {
     private boolean succeeded;
     /** Whether its primary has shown another entry than the last one here. Only a promotion ends that. */
     private boolean diverged;
+
+    private ShardGuard guard = ShardGuard.ABSENT;
 
     private FollowedLog(boolean standby, LogHistory history) {
         this.standby = standby;
@@ -94,7 +100,7 @@ public final class FollowedLog {
     /** What others may see of it. */
     public Standing standing() {
         Optional<Lsn> forked = fork == 0 ? Optional.empty() : Optional.of(new Lsn(fork));
-        return new Standing(standby, isCopying(), history, forked, epoch, diverged, succeeded);
+        return new Standing(standby, isCopying(), history, forked, epoch, diverged, succeeded, guard);
     }
 
     /**
@@ -107,6 +113,7 @@ public final class FollowedLog {
      * @param epoch of the last entry, if that came from a primary, and not within a state; else 0
      * @param diverged whether it takes nothing any more, see {@link #stopIfDiverged}
      * @param succeeded whether its keys went to other shards, for good
+     * @param guard what the shard refuses because it has an arbiter
      */
     public record Standing(
             boolean standby,
@@ -115,7 +122,20 @@ public final class FollowedLog {
             Optional<Lsn> fork,
             long epoch,
             boolean diverged,
-            boolean succeeded) {
+            boolean succeeded,
+            ShardGuard guard) {
+        /** Of a shard without a guard. */
+        public Standing(
+                boolean standby,
+                boolean copying,
+                LogHistory history,
+                Optional<Lsn> fork,
+                long epoch,
+                boolean diverged,
+                boolean succeeded) {
+            this(standby, copying, history, fork, epoch, diverged, succeeded, ShardGuard.ABSENT);
+        }
+
         /** Of a log that has followed no entry. */
         public Standing(boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork) {
             this(standby, copying, history, fork, 0, false, false);
@@ -201,6 +221,9 @@ public final class FollowedLog {
 
     /** Notes that entries of the primary were applied, up to the last of them. */
     public void followed(LogHistory source, LogEntry last) {
+        if (guard.needsLease()) { // a former primary follows its successor
+            guard = ShardGuard.ABSENT;
+        }
         history = source.upTo(last.lsn());
         lastChecksum = last.checksum();
         epoch = last.epoch();
@@ -272,6 +295,12 @@ public final class FollowedLog {
                             ? new Committed(present.after().next(), ApplyResult.OK)
                             : new Rejected(RejectReason.INVALID, "this is no standby"));
         }
+        if (guard.forbidsPromotion()) {
+            return Optional.of(new Rejected(
+                    RejectReason.INVALID,
+                    "this standby has an arbiter, and its primary may hold a lease; promote it through the arbiter"
+                            + " ('quorate standby promote', ArbiterAdmin.promote), or remove the arbiter first"));
+        }
         if (isCopying() || lives == 0) {
             return Optional.of(new Rejected(
                     RejectReason.INVALID, "this standby does not have the whole state of its primary yet"));
@@ -282,12 +311,25 @@ public final class FollowedLog {
                         RejectReason.INVALID, "this log went through " + lives + " lives, which is the most it may"));
     }
 
+    /** Carries out a record of kind {@link EntryKind#GUARD}, which takes no LSN, or returns why not. */
+    public Optional<Rejected> changeGuard(ShardGuard.Swap swap) {
+        Optional<String> objection = swap.objection(guard, standby);
+        if (objection.isEmpty()) {
+            guard = swap.next();
+            changed = true;
+        }
+        return objection.map(why -> new Rejected(RejectReason.INVALID, why));
+    }
+
     private static UUID groupIn(Bytes payload) {
         return new UUID(payload.longAt(0), payload.longAt(8));
     }
 
     /** Carries out an entry of kind {@link EntryKind#PROMOTE}, which {@link #answerToPromotion} did not answer: the log is a primary's. */
     public void promote(LogEntry entry) {
+        if (!guard.needsLease()) { // a demoted primary that is promoted again still needs its lease
+            guard = ShardGuard.ABSENT;
+        }
         standby = false;
         diverged = false;
         epoch = 0;
@@ -352,10 +394,12 @@ public final class FollowedLog {
     }
 
     private Bytes encode() {
-        byte[] bytes = new byte[HEADER_BYTES + history.encodedBytes() + Long.BYTES + Integer.BYTES];
+        Bytes guarded =
+                guard.isAbsent() ? Bytes.EMPTY : guard.write(new Encoder()).toBytes();
+        byte[] bytes = new byte[HEADER_BYTES + history.encodedBytes() + Long.BYTES + guarded.length() + Integer.BYTES];
         ByteBuffer out = ByteBuffer.wrap(bytes);
         out.putInt(MAGIC)
-                .put((byte) VERSION)
+                .put((byte) (guard.isAbsent() ? VERSION : GUARDED_VERSION))
                 .put((byte) (standby ? 1 : 0))
                 .put((byte) (succeeded ? 1 : 0))
                 .put((byte) (diverged ? 1 : 0))
@@ -364,7 +408,7 @@ public final class FollowedLog {
                 .putLong(copy)
                 .putLong(fork);
         history.encode(out);
-        out.putLong(epoch);
+        out.putLong(epoch).put(guarded.toArray());
         out.putInt(Bytes.wrap(bytes).crc32c(0, out.position()));
         return Bytes.wrap(bytes);
     }
@@ -376,8 +420,11 @@ public final class FollowedLog {
      */
     public static FollowedLog load(Bytes stored) {
         int end = stored.length() - Integer.BYTES;
-        if (end < HEADER_BYTES || stored.intAt(0) != MAGIC || stored.at(4) != VERSION) {
-            throw new CorruptFormatException("what a log follows is not stored in version " + VERSION + ": " + stored);
+        if (end < HEADER_BYTES
+                || stored.intAt(0) != MAGIC
+                || stored.at(4) != VERSION && stored.at(4) != GUARDED_VERSION) {
+            throw new CorruptFormatException("what a log follows is not stored in version " + VERSION + " or "
+                    + GUARDED_VERSION + ": " + stored);
         }
         if (stored.intAt(end) != stored.crc32c(0, end)) {
             throw new CorruptFormatException("what a log follows does not match its checksum");
@@ -391,6 +438,10 @@ public final class FollowedLog {
         log.fork = stored.longAt(24);
         int epochAt = HEADER_BYTES + log.history.encodedBytes();
         log.epoch = epochAt + Long.BYTES <= end ? stored.longAt(epochAt) : 0;
+        if (stored.at(4) == GUARDED_VERSION) {
+            int guardAt = Math.min(end, epochAt + Long.BYTES);
+            log.guard = Decoder.decode("guard", stored.slice(guardAt, end - guardAt), ShardGuard::read);
+        }
         if (log.fork < 0) {
             throw new CorruptFormatException("what a log follows is stored with a fork at entry " + log.fork);
         }

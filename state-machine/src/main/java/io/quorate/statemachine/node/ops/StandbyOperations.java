@@ -11,6 +11,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.stripe.UserFiles;
 import java.time.Duration;
 import java.util.Base64;
@@ -71,8 +72,14 @@ final class StandbyOperations {
     /** How a shard stands to others. */
     static ObjectNode write(HostedShard shard) {
         Standing standing = shard.shipping().standing();
-        return DescriptorJson.object()
-                .put("standby", standing.standby())
+        ObjectNode answer = DescriptorJson.object();
+        if (standing.guard().restriction() != ShardGuard.Restriction.NONE) {
+            answer.put("guarded", true)
+                    .put(
+                            "fenced",
+                            !standing.standby() && shard.shipping().fencing().isFenced());
+        }
+        return answer.put("standby", standing.standby())
                 .put("copying", standing.copying())
                 .put("life", standing.history().life())
                 .put(

@@ -92,6 +92,7 @@ public final class StandbyTakeover implements AutoCloseable {
         boolean complete =
                 standing.standby() && !standing.copying() && standing.history().life() > 0;
         return complete
+                && !standing.guard().forbidsPromotion() // its arbiter decides
                 && !standing.diverged() // which of two logs is the right one only a person knows
                 && lookedNanos - awakeNanos >= after.toNanos()
                 && silence.filter(lasted -> lasted.compareTo(after) >= 0).isPresent();

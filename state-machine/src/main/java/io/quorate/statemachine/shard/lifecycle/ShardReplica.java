@@ -22,6 +22,7 @@ import io.quorate.statemachine.shard.log.ShardSlots;
 import io.quorate.statemachine.shard.read.PrimaryWatch;
 import io.quorate.statemachine.shard.read.ShardReads;
 import io.quorate.statemachine.shard.standby.LogShipping;
+import io.quorate.statemachine.shard.standby.ReplicaFencing;
 import io.quorate.statemachine.shard.write.ShardAppends;
 import io.quorate.statemachine.shard.write.SystemAppends;
 import io.quorate.statemachine.shard.write.VersionAgreement;
@@ -85,7 +86,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         this.context = new ShardContext(descriptor, group, state, health, metrics, shared);
         this.appends = new ShardAppends(context);
         PrimaryWatch primary = new PrimaryWatch(System::nanoTime, new SecureRandom());
-        this.reads = new ShardReads(context, primary);
+        this.reads = new ShardReads(context, primary, appends.lease());
         this.checkpoints = new ShardCheckpoints(context, driver);
         this.committed = committed;
         this.system = new SystemAppends(state, appends);
@@ -102,7 +103,14 @@ final class ShardReplica implements HostedShard, GroupEvents {
         metrics.gauge("slot.held.bytes", () -> slots.most(SlotStatus::heldBytes));
         this.tailer =
                 new LogTailer(group, state, committed, cold, shared.executors().readers());
-        this.shipping = new LogShipping(context, appends, tailer, slots, primary, system);
+        this.shipping = new LogShipping(
+                context,
+                appends,
+                tailer,
+                slots,
+                primary,
+                system,
+                new ReplicaFencing(metrics, appends, system, reads, primary));
         this.standstill = new StandstillWatch(context, this::parked, this::healed);
         this.agreement = new VersionAgreement(context);
     }

@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.read;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.concurrent.SharedRounds;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.shard.LeaseGate;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.apply.AppliedState;
@@ -39,12 +40,14 @@ public final class ShardReads {
     private final SharedRounds questions = SharedRounds.of(this::askLeader, nanos -> {});
 
     private final PrimaryWatch primary;
+    private final LeaseGate lease;
     private final QueryRunner queries;
     private final Set<WaitingRead> waitingReads = ConcurrentHashMap.newKeySet();
     /** Monotonic time at which a linearizable barrier began that this replica has caught up with; NEVER before the first. */
     private final AtomicLong freshAsOfNanos = new AtomicLong(NEVER);
 
-    public ShardReads(ShardContext shard, PrimaryWatch primary) {
+    public ShardReads(ShardContext shard, PrimaryWatch primary, LeaseGate lease) {
+        this.lease = lease;
         this.primary = primary;
         this.shard = shard;
         this.state = shard.state();
@@ -159,11 +162,16 @@ public final class ShardReads {
 
     private CompletableFuture<Void> linearizable(long deadlineNanos) {
         long began = System.nanoTime();
-        CompletableFuture<Void> caughtUp = bounded(readIndex(), deadlineNanos)
-                .thenCompose(index -> state.appliedIndex().await(index, deadlineNanos));
-        return caughtUp.thenRun(this::checkPrimary)
+        return catchUp(deadlineNanos)
+                .thenRun(this::checkPrimary)
                 .thenRun(() -> freshAsOfNanos.accumulateAndGet(
                         began, (known, seen) -> known == NEVER || seen - known > 0 ? seen : known));
+    }
+
+    /** Completes when this replica has applied all that its own group had committed before the call. */
+    public CompletableFuture<Void> catchUp(long deadlineNanos) {
+        return bounded(readIndex(), deadlineNanos)
+                .thenCompose(index -> state.appliedIndex().await(index, deadlineNanos));
     }
 
     /** Only a replica that has caught up knows: the shard may have been promoted, or demoted, just before the read. */
@@ -174,6 +182,9 @@ public final class ShardReads {
                     "shard " + shard.descriptor().shard()
                             + " is a standby, which may lack what its primary has acknowledged; ask for bounded staleness or less");
         }
+        lease.refusal().ifPresent(fenced -> {
+            throw new ReadUnavailableException(fenced.reason(), fenced.message());
+        });
     }
 
     /** A round of the probe is shared by many reads, and may last longer than the deadline of one. */

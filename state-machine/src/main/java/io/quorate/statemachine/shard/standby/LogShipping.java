@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.standby;
 
+import io.quorate.statemachine.host.ShardFencing;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
 import io.quorate.statemachine.host.ShipProgress;
@@ -59,6 +60,7 @@ public final class LogShipping implements ShardShipping {
     private final ShardSlots slots;
     private final PrimaryWatch primary;
     private final EpochFence fence;
+    private final ShardFencing fencing;
     /** Of this leader, by slot. */
     private final Map<String, Supplier<ShipProgress>> standbys = new ConcurrentHashMap<>();
 
@@ -68,7 +70,9 @@ public final class LogShipping implements ShardShipping {
             LogTailer tailer,
             ShardSlots slots,
             PrimaryWatch primary,
-            SystemAppends system) {
+            SystemAppends system,
+            ShardFencing fencing) {
+        this.fencing = fencing;
         this.system = system;
         this.shard = shard;
         this.state = shard.state();
@@ -80,6 +84,11 @@ public final class LogShipping implements ShardShipping {
         shard.metrics().gauge("standby.staleness.seconds", () -> primary.staleness()
                 .map(ShardMetrics::seconds)
                 .orElse(Double.NaN));
+    }
+
+    @Override
+    public ShardFencing fencing() {
+        return fencing;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.write;
 
 import io.quorate.statemachine.host.AppendListener;
+import io.quorate.statemachine.shard.LeaseGate;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.batch.PendingAppend;
@@ -41,6 +42,7 @@ public final class ShardAppends {
     private volatile Optional<Rejected> backPressure = Optional.empty();
     private final AwaitedStandbys standbys;
     private final ClusterClock clock;
+    private final LeaseGate lease;
 
     public ShardAppends(ShardContext shard) {
         this.shard = shard;
@@ -49,6 +51,10 @@ public final class ShardAppends {
         this.concerns = new ConcernWaiter(
                 node.self(), group::voters, group::durableOn, node.executors().scheduler());
         this.standbys = new AwaitedStandbys(() -> shard.state().facts().slots());
+        this.lease = new LeaseGate(
+                shard.descriptor().shard(),
+                () -> shard.state().facts().standing().guard(),
+                System::nanoTime);
         this.clock = new ClusterClock(
                 () -> shard.state().clusterTimeMillis(),
                 System::nanoTime,
@@ -64,6 +70,10 @@ public final class ShardAppends {
         shard.metrics().gauge("batcher.in_flight", batcher::inFlight);
     }
 
+    public LeaseGate lease() {
+        return lease;
+    }
+
     public ClusterClock clock() {
         return clock;
     }
@@ -77,7 +87,7 @@ public final class ShardAppends {
             if (outcome instanceof Rejected rejected) {
                 shard.metrics().rejected(rejected.reason());
             }
-            listener.completed(position, outcome);
+            listener.completed(position, lease.checked(outcome));
         };
         for (int i = 0; i < records.size(); i++) {
             internal |= records.get(i).kind().isInternal();
@@ -90,7 +100,11 @@ public final class ShardAppends {
                 appends,
                 internal
                         ? Optional.of(new Rejected(RejectReason.INVALID, "only replicas append records of this kind"))
-                        : tooWide(concern).or(this::refusal).or(this::following).or(() -> backPressure));
+                        : tooWide(concern)
+                                .or(this::refusal)
+                                .or(this::following)
+                                .or(lease::refusal)
+                                .or(() -> backPressure));
     }
 
     /** Refuses appends from now on, and what is queued; or no more than the log says. */
@@ -131,6 +145,10 @@ public final class ShardAppends {
         long deadline = System.nanoTime() + timeout.toNanos();
         PendingAppend append =
                 new PendingAppend(record, WriteConcern.MAJORITY, deadline, (at, how) -> outcome.complete(how), 0);
+        if (record.kind() == EntryKind.STRIPE) { // publishing a file is a user's write
+            enqueue(List.of(append), refusal(record.kind()).or(lease::refusal));
+            return outcome.thenApply(lease::checked);
+        }
         enqueue(List.of(append), refusal(record.kind()));
         return outcome;
     }
@@ -162,7 +180,7 @@ public final class ShardAppends {
         return refusal(EntryKind.USER);
     }
 
-    /** Changes of slots may use the disk's reserve: where a slot has filled the disk, only they make room. So may a demotion, which fences. */
+    /** Changes of slots may use the disk's reserve: where a slot has filled the disk, only they make room. So may a demotion or a guard, which fence. */
     private Optional<Rejected> refusal(EntryKind kind) {
         if (shard.isClosed()) {
             return Optional.of(new Rejected(RejectReason.UNAVAILABLE, shard.closed()));
@@ -171,7 +189,7 @@ public final class ShardAppends {
         if (shard.state().isWitness() || !shard.leads() && !batcher.isHeld()) {
             return Optional.of(new Rejected(RejectReason.NOT_LEADER, notLeader()));
         }
-        if (node.disk().isFull() && kind != EntryKind.SLOT && kind != EntryKind.DEMOTE) {
+        if (node.disk().isFull() && kind != EntryKind.SLOT && kind != EntryKind.DEMOTE && kind != EntryKind.GUARD) {
             return Optional.of(new Rejected(RejectReason.DISK_FULL, node.disk().message()));
         }
         return shard.health().problem().map(problem -> new Rejected(RejectReason.UNAVAILABLE, problem));

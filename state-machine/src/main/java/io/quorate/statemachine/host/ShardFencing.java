@@ -1,0 +1,28 @@
+package io.quorate.statemachine.host;
+
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.ship.ShardGuard;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What a replica offers to the module that manages its {@link ShardGuard}. Thread-safe. API: internal. */
+public interface ShardFencing {
+    /** Changes the guard, on the leader. The outcome is {@code Rejected} if the guard is not the expected one. */
+    CompletableFuture<AppendOutcome> change(ShardGuard.Swap swap, Duration timeout);
+
+    /** A linearizable read barrier that also passes on a standby and on a fenced primary. */
+    CompletableFuture<Void> catchUp(Duration timeout);
+
+    /** Lets this replica serve under that guard until {@link System#nanoTime} reaches the given time. */
+    void extendLease(ShardGuard guard, long untilNanos);
+
+    /** Returns true if this replica needs a lease and holds none. */
+    boolean isFenced();
+
+    /** Returns why this replica could not log an entry now, such as a full disk. */
+    Optional<String> appendProblem();
+
+    /** Sets the gauge of what stands in the way of an automatic promotion. */
+    void reportProblems(int count);
+}

@@ -1,0 +1,68 @@
+package io.quorate.statemachine.shard.standby;
+
+import io.quorate.statemachine.host.ShardFencing;
+import io.quorate.statemachine.shard.health.ShardMetrics;
+import io.quorate.statemachine.shard.read.PrimaryWatch;
+import io.quorate.statemachine.shard.read.ShardReads;
+import io.quorate.statemachine.shard.write.ShardAppends;
+import io.quorate.statemachine.shard.write.SystemAppends;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.ShardGuard;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** {@link ShardFencing} of one replica. */
+public final class ReplicaFencing implements ShardFencing {
+    private final ShardAppends appends;
+    private final SystemAppends system;
+    private final ShardReads reads;
+    private final PrimaryWatch primary;
+    private volatile int problems;
+
+    public ReplicaFencing(
+            ShardMetrics metrics, ShardAppends appends, SystemAppends system, ShardReads reads, PrimaryWatch primary) {
+        this.appends = appends;
+        this.system = system;
+        this.reads = reads;
+        this.primary = primary;
+        metrics.gauge("arbiter.fenced", () -> isFenced() ? 1 : 0);
+        metrics.gauge("arbiter.problems", () -> problems);
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> change(ShardGuard.Swap swap, Duration timeout) {
+        primary.dismiss(); // silence under a guard must not promote the standby once the guard is gone
+        return system.append(
+                LogRecord.sessionless(EntryKind.GUARD, swap.encode()), VersionSupport.FAILOVER, "arbiters", timeout);
+    }
+
+    @Override
+    public CompletableFuture<Void> catchUp(Duration timeout) {
+        return reads.catchUp(System.nanoTime() + timeout.toNanos());
+    }
+
+    @Override
+    public void extendLease(ShardGuard guard, long untilNanos) {
+        appends.lease().extend(guard, untilNanos);
+    }
+
+    @Override
+    public boolean isFenced() {
+        return appends.lease().isFenced();
+    }
+
+    @Override
+    public Optional<String> appendProblem() {
+        return appends.refusal().map(Rejected::message);
+    }
+
+    @Override
+    public void reportProblems(int count) {
+        problems = count;
+    }
+}
