@@ -43,9 +43,20 @@ public final class MetadataShard {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HostedShard shard;
+    private final ReadConsistency consistency;
 
     public MetadataShard(HostedShard shard) {
+        this(shard, ReadConsistency.LINEARIZABLE);
+    }
+
+    private MetadataShard(HostedShard shard, ReadConsistency consistency) {
         this.shard = shard;
+        this.consistency = consistency;
+    }
+
+    /** Returns a view whose reads need no leader, and may be stale. */
+    public static MetadataShard local(HostedShard replica) {
+        return new MetadataShard(replica, ReadConsistency.EVENTUAL);
     }
 
     boolean leads() {
@@ -120,9 +131,8 @@ public final class MetadataShard {
 
     private KvResult query(KvQuery query) {
         try {
-            return KvResult.decode(shard.query(query.encode(), ReadConsistency.LINEARIZABLE, TIMEOUT)
-                    .join()
-                    .value());
+            return KvResult.decode(
+                    shard.query(query.encode(), consistency, TIMEOUT).join().value());
         } catch (CompletionException e) {
             throw new AdminException(
                     "METADATA_UNAVAILABLE",

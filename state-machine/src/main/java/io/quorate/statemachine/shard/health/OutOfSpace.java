@@ -8,11 +8,11 @@ import java.util.stream.Stream;
  * may open its files anew once there is room. After a failed fsync that is not so: the system may have dropped what it could not write
  * and go on serving it from memory, so that nobody can tell any more what is on the disk. Pure.
  */
-final class OutOfSpace {
+public final class OutOfSpace {
     private OutOfSpace() {}
 
     /** True if a write failed for lack of room or quota, and no fsync did. */
-    static boolean isCauseOf(Throwable failure) {
+    public static boolean isCauseOf(Throwable failure) {
         boolean full = false;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (isSync(cause)) {

@@ -4,6 +4,7 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.EntrySkips;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -68,6 +69,11 @@ final class ServedReplicas {
     /** Returns the replica of a group with a leader. */
     Optional<Served> find(UUID group) {
         return Optional.ofNullable(served.get(group));
+    }
+
+    Optional<ReplicaHealth> health(UUID group) {
+        return find(group).map(hosted -> hosted.driver().health()).or(() -> Optional.ofNullable(multiMaster.get(group))
+                .map(MultiMasterReplica::health));
     }
 
     /** Returns the replicas of the shards with a leader. */

@@ -227,6 +227,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return lives.served().find(group).flatMap(hosted -> hosted.skips().parked());
     }
 
+    /** Returns whether a replica has stopped applying or logging entries. */
+    public boolean isHalted(UUID group) {
+        return lives.served().health(group).flatMap(ReplicaHealth::problem).isPresent();
+    }
+
     /** Returns what a replica was told about single entries; nothing if it is not served. */
     public Collection<SkipMark> entryMarks(UUID group) {
         return lives.served().find(group).map(hosted -> hosted.skips().marks()).orElse(List.of());

@@ -1,0 +1,83 @@
+package io.quorate.failover;
+
+import io.quorate.failover.detector.HealthEvent;
+import io.quorate.failover.detector.HealthReport;
+import io.quorate.failover.detector.HealthSettings;
+import io.quorate.failover.monitor.HealthMonitor;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.node.ops.NodeModule;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.Consumer;
+
+/**
+ * Runs health monitoring and failover on a node. Start one on every node of a cluster; {@code quorate node} does. It begins to work
+ * when the node joins a cluster, and stops when it or the node is closed. Thread-safe. API: stable.
+ */
+public final class Failover implements AutoCloseable {
+    private final QuorateNode node;
+    private final HealthMonitor monitor;
+
+    /** What stops each module, the newest first. */
+    private final Deque<Runnable> attached = new ArrayDeque<>();
+
+    private Failover(QuorateNode node, HealthSettings settings) {
+        this.node = node;
+        this.monitor = new HealthMonitor(node.identity().peer(), settings);
+    }
+
+    /** Starts with {@link HealthSettings#lan}. */
+    public static Failover start(QuorateNode node) {
+        return start(node, HealthSettings.lan());
+    }
+
+    /**
+     * Starts with the given timings.
+     *
+     * @throws IllegalStateException if another instance is working on the node
+     */
+    public static Failover start(QuorateNode node, HealthSettings settings) {
+        Failover failover = new Failover(node, settings);
+        try {
+            failover.attachModules();
+        } catch (RuntimeException e) {
+            failover.close();
+            throw e;
+        }
+        return failover;
+    }
+
+    private void attachModules() {
+        attach(monitor);
+    }
+
+    private synchronized void attach(NodeModule module) {
+        attached.push(NodeModules.attach(node, module));
+    }
+
+    /** Returns this node's newest view without blocking. It is {@linkplain HealthReport#empty empty} while the node does not serve. */
+    public HealthReport report() {
+        return monitor.report();
+    }
+
+    /**
+     * Adds a listener for later changes of state. One thread calls all listeners in order, after {@link #report} shows the change. While
+     * 16,384 events wait for a slow listener, further ones are dropped with a warning.
+     */
+    public void addListener(Consumer<HealthEvent> listener) {
+        monitor.addListener(listener);
+    }
+
+    public void removeListener(Consumer<HealthEvent> listener) {
+        monitor.removeListener(listener);
+    }
+
+    /** Stops without closing the node, whose health is then unknown to the others. A second call does nothing. */
+    @Override
+    public synchronized void close() {
+        while (!attached.isEmpty()) {
+            attached.pop().run();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.quorate.failover.detector;
+
+import java.util.Arrays;
+
+/** Schedules the probes of the observer's own disk, one at a time, and sums them up. */
+final class DiskHistory {
+    private static final int WINDOW = 5;
+
+    private final long intervalMillis;
+    private final long[] micros = new long[WINDOW];
+    private int next;
+    private boolean probing;
+    private long due;
+    private long waitingSince;
+    private String error = "";
+    private boolean full;
+
+    DiskHistory(HealthSettings settings) {
+        intervalMillis = 2 * settings.pollInterval().toMillis();
+    }
+
+    /** Returns whether a probe starts now. */
+    boolean startProbe(long now) {
+        if (probing || now < due) {
+            return false;
+        }
+        probing = true;
+        due = now + intervalMillis;
+        if (error.isEmpty()) {
+            waitingSince = now;
+        }
+        return true;
+    }
+
+    void finishProbe(ProbeResult result) {
+        probing = false;
+        full = result.full();
+        error = full ? "" : result.error(); // a full disk refuses writes, but is not broken
+        if (result.error().isEmpty()) {
+            micros[next] = result.micros();
+            next = (next + 1) % WINDOW;
+        }
+    }
+
+    Vitals.Disk summary(long now) {
+        long[] sorted = micros.clone();
+        Arrays.sort(sorted);
+        return new Vitals.Disk(sorted[WINDOW / 2], probing || !error.isEmpty() ? now - waitingSince : 0, error, full);
+    }
+}

@@ -1,0 +1,79 @@
+package io.quorate.failover.monitor;
+
+import io.quorate.failover.detector.Assessment;
+import io.quorate.failover.detector.HealthEvent;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.topology.NodeId;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs events and calls listeners on a thread of its own, so that neither can delay the detector. Thread-safe. */
+final class HealthListeners implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(HealthListeners.class);
+    private static final int MAX_WAITING_EVENTS = 16_384;
+
+    private final NodeId self;
+    private final List<Consumer<HealthEvent>> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicLong dropped = new AtomicLong();
+    private final ThreadPoolExecutor thread;
+
+    HealthListeners(NodeId self) {
+        this.self = self;
+        this.thread = new ThreadPoolExecutor(
+                0,
+                1,
+                1,
+                TimeUnit.MINUTES,
+                new LinkedBlockingQueue<>(MAX_WAITING_EVENTS),
+                DaemonThreads.named(self + "-health-events"),
+                (task, executor) -> dropped.incrementAndGet());
+    }
+
+    void add(Consumer<HealthEvent> listener) {
+        listeners.add(Objects.requireNonNull(listener, "listener"));
+    }
+
+    void remove(Consumer<HealthEvent> listener) {
+        listeners.remove(listener);
+    }
+
+    void publish(HealthEvent event) {
+        thread.execute(() -> deliver(event));
+    }
+
+    private void deliver(HealthEvent event) {
+        long lost = dropped.getAndSet(0);
+        if (lost > 0) {
+            log.warn("[{}] dropped {} health events, because a listener is too slow", self, lost);
+        }
+        Assessment now = event.now();
+        log.info(
+                "[{}] health of {}{}: {} -> {}{}",
+                self,
+                event.shard().map(shard -> shard + " on ").orElse(""),
+                event.peer().node(),
+                event.before(),
+                now.state(),
+                now.reason().isEmpty() ? "" : ": " + now.reason());
+        for (Consumer<HealthEvent> listener : listeners) {
+            try {
+                listener.accept(event);
+            } catch (RuntimeException e) {
+                log.warn("[{}] a health listener failed", self, e);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

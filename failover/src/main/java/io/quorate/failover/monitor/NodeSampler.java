@@ -1,0 +1,120 @@
+package io.quorate.failover.monitor;
+
+import io.quorate.failover.detector.Health;
+import io.quorate.failover.detector.HealthReport;
+import io.quorate.failover.detector.LocalSample;
+import io.quorate.failover.detector.ReplicaAssessment;
+import io.quorate.failover.detector.ReplicaVitals;
+import io.quorate.failover.detector.ShardAssessment;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.health.TransferBackoff;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.membership.Member;
+import io.quorate.wal.membership.MemberState;
+import io.quorate.wal.membership.MemberStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the node's own replicas, and finds the nodes to observe at their current addresses. Used by one thread, which it may block. */
+final class NodeSampler {
+    private static final Logger log = LoggerFactory.getLogger(NodeSampler.class);
+
+    private final ModuleContext node;
+    private List<NodeRecord> registry = List.of();
+    private long registryLsn = -1;
+
+    NodeSampler(ModuleContext node) {
+        this.node = node;
+    }
+
+    LocalSample sample(HealthReport last) {
+        List<ReplicaVitals> replicas =
+                node.shards().all().stream().map(this::vitals).toList();
+        Optional<HostedShard> metadata = node.shards().find(MetadataShard.ID);
+        Map<PeerId, String> addresses = new HashMap<>();
+        if (metadata.isPresent()) {
+            last.shards().values().forEach(shard -> addMembers(shard, addresses));
+        }
+        for (NodeRecord record : metadata.map(this::registry).orElse(List.of())) {
+            if (record.isRegistered()) {
+                addresses.put(record.peer(), record.address());
+            }
+        }
+        replicas.forEach(replica -> replica.members().forEach(member -> addresses.put(member.id(), member.address())));
+        addresses.put(node.self(), node.address());
+        return new LocalSample(addresses, replicas, suspected());
+    }
+
+    /**
+     * A shard elsewhere may have a member that the registry no longer names, such as the former incarnation of a wiped node. A shard
+     * without a running replica is skipped, or a removed node's last answer would keep that node under observation forever.
+     */
+    private static void addMembers(ShardAssessment shard, Map<PeerId, String> addresses) {
+        for (ReplicaAssessment replica : shard.replicas()) {
+            Health state = replica.health().state();
+            if (state == Health.HEALTHY || state == Health.DEGRADED) {
+                shard.replicas()
+                        .forEach(each ->
+                                addresses.put(each.member().id(), each.member().address()));
+                return;
+            }
+        }
+    }
+
+    private ReplicaVitals vitals(HostedShard replica) {
+        ShardDescriptor shard = replica.descriptor();
+        LogStatus status = replica.status();
+        Optional<String> problem = status.health().filter(text -> !TransferBackoff.isTransferProblem(text));
+        return new ReplicaVitals(
+                shard.shard(),
+                shard.generation(),
+                status.epoch(),
+                status.leader(),
+                status.peers(),
+                status.committedIndex() - status.appliedIndex(),
+                status.receivedBytes() > 0,
+                problem.isPresent() && node.shards().isHalted(shard.groupId()),
+                problem.orElse(""));
+    }
+
+    /** Reads the local replica, which needs no leader, and only after it has changed. */
+    private List<NodeRecord> registry(HostedShard replica) {
+        MetadataShard metadata = MetadataShard.local(replica);
+        long applied = metadata.appliedLsn();
+        if (applied != registryLsn) {
+            try {
+                registry = metadata.list(NodeRecord.PREFIX).values().stream()
+                        .map(NodeRecord::read)
+                        .toList();
+                registryLsn = applied;
+            } catch (AdminException e) {
+                log.debug(
+                        "[{}] cannot read the cluster's nodes now: {}",
+                        node.self().node(),
+                        e.getMessage());
+            }
+        }
+        return registry;
+    }
+
+    private Set<PeerId> suspected() {
+        return node.membership().stream()
+                .flatMap(service -> service.view().members().stream())
+                .map(MemberStatus::member)
+                .filter(member -> member.state() == MemberState.SUSPECT || member.state() == MemberState.DEAD)
+                .map(Member::id)
+                .collect(Collectors.toSet());
+    }
+}
