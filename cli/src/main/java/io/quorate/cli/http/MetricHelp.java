@@ -18,6 +18,15 @@ final class MetricHelp {
             Map.entry("quorate_batcher_queued_records", "Records that wait on the leader."),
             Map.entry("quorate_checkpoint_age_seconds", "Since the last checkpoint, or since the shard was opened."),
             Map.entry("quorate_checkpoint_seconds", "Making a checkpoint durable."),
+            Map.entry(
+                    "quorate_health_nodes",
+                    "Nodes in each state (unknown, healthy, degraded, failed), as this node sees them."),
+            Map.entry("quorate_health_replicas", "Replicas on those nodes in each state."),
+            Map.entry("quorate_health_node_causes", "Nodes that are not healthy, by cause."),
+            Map.entry("quorate_health_replica_causes", "Replicas that are not healthy, by cause."),
+            Map.entry("quorate_health_reaches_majority", "1 if a majority answers this node."),
+            Map.entry("quorate_health_trusts_timers", "0 for a few seconds after this node has started or was paused."),
+            Map.entry("quorate_health_node_changes_total", "Times that this node has seen a node enter each state."),
             Map.entry("quorate_members", "Members in each state (alive, suspect, dead, left), as this node sees them."),
             Map.entry(
                     "quorate_members_local_health",

@@ -7,6 +7,8 @@ import io.quorate.cli.http.MetricsPage;
 import io.quorate.cli.http.NodeHttpServer;
 import io.quorate.cli.http.WalEndpoint;
 import io.quorate.cli.tls.TlsMaterial;
+import io.quorate.failover.Failover;
+import io.quorate.failover.detector.HealthSettings;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.node.NodeConfig;
 import io.quorate.statemachine.node.QuorateNode;
@@ -18,6 +20,7 @@ import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.statemachine.ship.ShipSeal;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.tls.Expiry;
+import io.quorate.wal.membership.MembershipPreset;
 import java.io.IOException;
 import java.net.BindException;
 import java.time.Duration;
@@ -40,6 +43,7 @@ public final class NodeDaemon implements AutoCloseable {
     private Optional<NodeHttpServer> http = Optional.empty();
     private Optional<RocksDbStateStoreFactory> stores = Optional.empty();
     private volatile Optional<QuorateNode> node = Optional.empty();
+    private Optional<Failover> failover = Optional.empty();
     private boolean closed;
 
     private NodeDaemon(DaemonConfig config) {
@@ -109,6 +113,9 @@ public final class NodeDaemon implements AutoCloseable {
                 config.membership());
         QuorateNode opened = listening("listen", "listen", config.listen(), () -> new QuorateNode(settings));
         node = Optional.of(opened);
+        failover = Optional.of(Failover.start(
+                opened, config.membership() == MembershipPreset.WAN ? HealthSettings.wan() : HealthSettings.lan()));
+        new HealthMetrics(metrics, failover()).register();
         health.watch(opened.identity().peer(), opened::host, opened::problem);
         if (config.servesAnybody()) {
             log.warn(
@@ -160,6 +167,11 @@ public final class NodeDaemon implements AutoCloseable {
 
     public QuorateNode node() {
         return node.orElseThrow();
+    }
+
+    /** Returns its health monitoring and failover, which stop with the node. */
+    public Failover failover() {
+        return failover.orElseThrow();
     }
 
     public HealthCheck health() {

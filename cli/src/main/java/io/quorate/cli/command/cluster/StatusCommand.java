@@ -60,13 +60,17 @@ public final class StatusCommand implements Callable<Integer> {
                     .append("'");
         }
         text.append(System.lineSeparator());
-        look.nodes().forEach(node -> describe(node, summary, text));
+        ObservedHealth health = new ObservedHealth(look.nodes(), summary.cluster());
+        for (JsonNode node : look.nodes()) {
+            describe(node, summary, text);
+            health.linesAbout(node).forEach(line -> text.append(String.format("  %s%n", line)));
+        }
         metadataVoters(look.nodes()).ifPresent(voters -> MetadataVoters.warn(voters, output));
-        output.print(json(look, summary), text.toString().stripTrailing());
+        output.print(json(look, summary, health), text.toString().stripTrailing());
         return summary.state().code().status();
     }
 
-    private static Map<String, Object> json(ClusterLook look, ClusterSummary summary) {
+    private static Map<String, Object> json(ClusterLook look, ClusterSummary summary, ObservedHealth health) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("initialised", summary.cluster().isPresent());
         json.put("healthy", summary.state() == ClusterSummary.State.HEALTHY);
@@ -77,6 +81,7 @@ public final class StatusCommand implements Callable<Integer> {
         json.put("shardsHealthy", summary.shardsHealthy());
         json.put("shardsKnown", summary.shardsKnown());
         json.put("problems", summary.problems());
+        json.put("health", health.view().orElse(null));
         List<JsonNode> nodes = new ArrayList<>();
         for (JsonNode node : look.nodes()) {
             Optional<String> name =
