@@ -85,6 +85,8 @@ class CommandAnswersTest {
                 "nodes add " + nodes.address(2),
                 "nodes zone n2 rack-a",
                 "nodes chunks n2 normal",
+                "nodes drain n77",
+                "nodes replace n77 " + nodes.address(2),
                 "nodes remove n77 --yes",
                 "shards list",
                 "shards create brief",

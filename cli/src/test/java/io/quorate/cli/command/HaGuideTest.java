@@ -124,6 +124,10 @@ class HaGuideTest {
             List<CommandRun> runs = shell.run(replace.get(1));
             assertThat(runs.get(0).out()).contains("n3 ", "does not answer; member of audit, meta, orders");
             assertThat(last(runs)).contains("n1", "n2", "n4").doesNotContain("n3");
+
+            List<String> drain = GUIDE.blocks("### Drain a node", "sh");
+            shell.run(drain.get(0));
+            assertThat(last(shell.run(drain.get(1)))).contains("shard orders: voter moved to n5", "n2 is drained");
             assertServes(shell);
         }
     }

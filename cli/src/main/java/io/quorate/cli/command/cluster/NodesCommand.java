@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "nodes",
         description = {
-            "Lists the nodes of the cluster; adds new ones, and removes those that are gone permanently.",
+            "Lists the nodes of the cluster; adds, replaces, drains and removes them.",
             "",
             "A node becomes part of a cluster by 'quorate init', by 'quorate nodes add', or when 'quorate peers add' makes it a member of"
                     + " a shard. It stays on the list, dead or alive, until it is removed here."
@@ -44,6 +44,8 @@ import picocli.CommandLine.Spec;
             NodesCommand.Add.class,
             NodesCommand.Zone.class,
             NodesCommand.Chunks.class,
+            EvacuationCommand.Replace.class,
+            EvacuationCommand.Drain.class,
             NodesCommand.Remove.class
         })
 public final class NodesCommand extends CommandGroup {
@@ -277,7 +279,7 @@ public final class NodesCommand extends CommandGroup {
             description = {
                 "Removes a node from the cluster permanently.",
                 "",
-                "For a machine that is dead, or that you gave up: take it out of each of its shards first ('quorate peers remove'),"
+                "For a machine that is dead, or that you gave up: take it out of each of its shards first ('quorate nodes drain'),"
                         + " then out of the cluster. Refused while a shard has it as a member, and while it is alive and serves any"
                         + " shard. May be repeated.",
                 "",

@@ -10,6 +10,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.ObjectJson;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -88,17 +89,8 @@ public final class NodeRemoval {
         for (JsonNode record : calls.onLeader(MetadataShard.ID, "shards.list", ClusterCalls.none(), deadline)
                 .path("shards")) {
             ShardRecord shard = ShardRecord.read((ObjectNode) record);
-            if (shard.state() == ShardRecord.State.ACTIVE
-                    && !shard.descriptor().consensus().isMultiMaster()) {
-                ObjectNode arguments = ClusterCalls.none()
-                        .put("shard", shard.descriptor().shard().value())
-                        .put("group", shard.descriptor().groupId().toString())
-                        .put("orStandby", true);
-                JsonNode objects = calls.onLeader(shard.descriptor().shard(), "objects.list", arguments, deadline);
-                if (ObjectJson.read(objects).published().stream()
-                        .anyMatch(object -> object.nodes().contains(node))) {
-                    having.add(shard.descriptor().shard().value());
-                }
+            if (shard.state() == ShardRecord.State.ACTIVE && holdsChunks(calls, shard.descriptor(), node, deadline)) {
+                having.add(shard.descriptor().shard().value());
             }
         }
         if (!having.isEmpty()) {
@@ -108,6 +100,20 @@ public final class NodeRemoval {
                             + "; have them moved first, with 'quorate nodes chunks " + node
                             + " none', or stop the node, and they are made anew on others some ten minutes later");
         }
+    }
+
+    /** Asks a shard's leader whether a striped file has chunks on a node. */
+    public static boolean holdsChunks(ClusterCalls calls, ShardDescriptor shard, NodeId node, long deadline) {
+        if (shard.consensus().isMultiMaster()) {
+            return false;
+        }
+        ObjectNode arguments = ClusterCalls.none()
+                .put("shard", shard.shard().value())
+                .put("group", shard.groupId().toString())
+                .put("orStandby", true);
+        JsonNode objects = calls.onLeader(shard.shard(), "objects.list", arguments, deadline);
+        return ObjectJson.read(objects).published().stream()
+                .anyMatch(object -> object.nodes().contains(node));
     }
 
     private static JsonNode leader(Collection<JsonNode> statuses, String shard) {

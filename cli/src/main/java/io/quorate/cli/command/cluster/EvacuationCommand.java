@@ -1,0 +1,157 @@
+package io.quorate.cli.command.cluster;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Failures;
+import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.EvacuationReport;
+import io.quorate.statemachine.node.NodeEvacuation;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that move everything off a node. */
+abstract class EvacuationCommand implements Callable<Integer> {
+    @Mixin
+    private ClusterOptions cluster;
+
+    @Mixin
+    private Output output;
+
+    @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node to empty; it may be dead or alive.")
+    private NodeId node;
+
+    @Option(names = "--dry-run", description = "Show what would move, and change nothing.")
+    private boolean dryRun;
+
+    abstract EvacuationReport run(ClusterAdmin admin, NodeEvacuation evacuation);
+
+    /** Describes a node that is still part of the cluster after a complete run. */
+    abstract String outcome();
+
+    @Override
+    public Integer call() {
+        EvacuationReport report = cluster.admin(output::progress, admin -> {
+            NodeEvacuation evacuation = NodeEvacuation.of(admin, node);
+            return run(admin, dryRun ? evacuation.dryRun() : evacuation);
+        });
+        output.print(json(report), text(report));
+        return (report.isComplete() ? ExitCode.OK : ExitCode.PARTLY).status();
+    }
+
+    private ObjectNode json(EvacuationReport report) {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("node", node.value())
+                .put("dryRun", dryRun)
+                .put("complete", report.isComplete())
+                .put("removed", report.removed())
+                .put("chunkBytes", report.chunkBytes());
+        ArrayNode moves = json.putArray("moves");
+        report.moves().forEach(move -> moves.addObject()
+                .put("shard", move.shard().value())
+                .put("role", move.role().name())
+                .put("target", move.target().value())
+                .put("address", move.address()));
+        report.chunkShards().stream().map(ShardId::value).forEach(json.putArray("chunkShards")::add);
+        report.problems().stream().map(Failures::plain).forEach(json.putArray("problems")::add);
+        return json;
+    }
+
+    private String text(EvacuationReport report) {
+        List<String> lines = new ArrayList<>();
+        report.moves()
+                .forEach(move -> lines.add(
+                        "shard " + move.shard() + ": " + move.role().name().toLowerCase(Locale.ROOT)
+                                + (dryRun ? " would move to " : " moved to ") + move.target()));
+        if (!report.chunkShards().isEmpty()) {
+            lines.add("chunks of "
+                    + report.chunkShards().stream().map(ShardId::value).collect(Collectors.joining(", "))
+                    + (dryRun ? " would move" : ": " + Amount.size(report.chunkBytes()) + " written"));
+        }
+        report.problems().forEach(problem -> lines.add(Failures.plain(problem)));
+        if (dryRun) {
+            lines.add("dry run: nothing was changed");
+        } else if (report.isComplete()) {
+            lines.add("node " + node + " " + (report.removed() ? "is removed from the cluster" : outcome()));
+        } else {
+            lines.add("not finished; repeat the command when these problems are solved");
+        }
+        return String.join("\n", lines);
+    }
+
+    /** Moves everything to one new node. */
+    @Command(
+            name = "replace",
+            description = {
+                "Gives a new node the place of an old one in every shard, and removes the old one permanently.",
+                "",
+                "The new node catches up before it votes, and also receives the chunks of striped files. It needs a name and an address of"
+                        + " its own, or both of the old node and an empty data directory. Each shard needs a leader.",
+                "",
+                "Exits with 7 if something could not move; repeat the command to continue. The timeout counts from the last progress."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate nodes replace n3 10.0.0.7:7001", "  quorate nodes replace n3 10.0.0.7:7001 --dry-run"})
+    static final class Replace extends EvacuationCommand {
+        @Parameters(
+                index = "1",
+                paramLabel = "HOST:PORT",
+                converter = Converters.Address.class,
+                description = "Where the new node listens.")
+        private String address;
+
+        @Override
+        EvacuationReport run(ClusterAdmin admin, NodeEvacuation evacuation) {
+            return evacuation.replaceWith(address);
+        }
+
+        @Override
+        String outcome() {
+            return "at " + address + " is a member of all its shards";
+        }
+    }
+
+    /** Spreads everything over the other nodes. */
+    @Command(
+            name = "drain",
+            description = {
+                "Moves all replicas and chunks of a node to the other nodes.",
+                "",
+                "Each replica goes to a spare, or else the least loaded node, that keeps its shard's zones apart. The node stays in the"
+                        + " cluster, and gets no chunks or replacements until 'quorate nodes chunks NODE normal'.",
+                "",
+                "Exits with 7 if something could not move; repeat the command to continue. The timeout counts from the last progress."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate nodes drain n3 --dry-run", "  quorate nodes drain n3"})
+    static final class Drain extends EvacuationCommand {
+        @Override
+        EvacuationReport run(ClusterAdmin admin, NodeEvacuation evacuation) {
+            return evacuation.drain();
+        }
+
+        @Override
+        String outcome() {
+            return "is drained; 'quorate nodes remove' takes it out of the cluster";
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.node.NodeDaemon;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeEvacuation;
+import io.quorate.topology.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Moves shards of all engines and a striped file off a dead node and a live one, with interruptions. */
+@Tag("integration")
+class EvacuationCommandTest {
+    private static final List<String> ENGINES = List.of("raft", "paxos", "gossip");
+
+    @TempDir
+    private Path directory;
+
+    private LocalNodes nodes;
+    private String servers;
+
+    private CommandRun run(ExitCode expected, String command) {
+        CommandRun run = CommandRun.of((command + " --timeout 60s --server " + servers).split(" "));
+        assertThat(run.status()).as(command + ": " + run).isEqualTo(expected.status());
+        return run;
+    }
+
+    private String ok(String command) {
+        return run(ExitCode.OK, command).out();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        nodes.close();
+    }
+
+    @Test
+    void aDeadNodeIsReplacedAndALiveOneDrained() throws IOException {
+        nodes = new LocalNodes(directory, 6, "drain: 1s\n");
+        nodes.start(1);
+        nodes.start(2);
+        NodeDaemon third = nodes.start(3);
+        servers = nodes.servers(3);
+        ok("init");
+        for (String engine : ENGINES) {
+            ok("shards create " + engine + " --consensus " + engine);
+            ok("kv put " + engine + " apple 3 --concern all");
+        }
+        Path file = Files.writeString(directory.resolve("file"), "striped\n".repeat(10_000));
+        ok("raid put raft file " + file + " --redundancy raid5:2+1");
+
+        checkRefusals();
+        third.close();
+        replaceTheThird();
+        drainTheSecond();
+
+        for (String engine : ENGINES) {
+            assertThat(ok("kv get " + engine + " apple")).isEqualToIgnoringNewLines("3");
+            assertThat(ok("peers list " + engine)).contains("n1.", "n4.", "n6.").doesNotContain("n2.", "n3.", "n5.");
+        }
+        ok("raid get raft file --save " + directory.resolve("copy"));
+        assertThat(directory.resolve("copy")).hasSameBinaryContentAs(file);
+    }
+
+    private void checkRefusals() {
+        run(ExitCode.NOT_FOUND, "nodes drain n77");
+        run(ExitCode.UNAVAILABLE, "nodes replace n3 " + nodes.address(4));
+        assertThat(run(ExitCode.REFUSED, "nodes replace n3 " + nodes.address(2)).err())
+                .contains("n2 is already a member");
+        assertThat(run(ExitCode.PARTLY, "nodes drain n3 --dry-run").out())
+                .contains("shard meta: every other node is a member");
+    }
+
+    private void replaceTheThird() throws IOException {
+        nodes.start(4);
+        String replace = "nodes replace n3 " + nodes.address(4);
+        assertThat(ok(replace + " --dry-run"))
+                .contains("shard paxos: voter would move to n4", "chunks of raft would move");
+        assertThat(ok("nodes list")).doesNotContain("n4", "chunks: none");
+        interruptAt(
+                "takes the place of n3 in shard meta", "n3", evacuation -> evacuation.replaceWith(nodes.address(4)));
+
+        JsonNode report = new ObjectMapper().readTree(ok(replace + " --json"));
+
+        assertThat(report.path("moves").findValuesAsText("shard")).containsExactly("meta", "gossip", "paxos", "raft");
+        assertThat(report.path("removed").asBoolean()).isTrue();
+        ok("raid status raft");
+        assertThat(ok(replace)).isEqualToIgnoringNewLines("node n3 is removed from the cluster");
+    }
+
+    private void drainTheSecond() throws IOException {
+        nodes.start(5);
+        ok("nodes add " + nodes.address(5));
+        ok("nodes zone n1 a");
+        ok("nodes zone n5 a");
+        assertThat(run(ExitCode.PARTLY, "nodes drain n2 --dry-run").out()).contains("more voters into one zone");
+        nodes.start(6);
+        ok("nodes add " + nodes.address(6));
+        interruptAt("replacement of n2 in shard gossip", "n2", NodeEvacuation::drain);
+        interruptAt("replacement of n2 in shard paxos", "n2", NodeEvacuation::drain);
+
+        CommandRun drain = run(ExitCode.OK, "nodes drain n2");
+
+        assertThat(drain.err()).contains("[1/2] moving shard paxos to n6");
+        assertThat(drain.out()).contains("node n2 is drained");
+        ok("nodes remove n2 --yes");
+    }
+
+    private void interruptAt(String text, String node, Consumer<NodeEvacuation> call) {
+        try (ClusterAdmin admin =
+                new ClusterAdmin(List.of(nodes.address(1)), Optional.empty(), Duration.ofMinutes(1), line -> {
+                    if (line.contains(text)) {
+                        throw new CancellationException(line);
+                    }
+                })) {
+            assertThatThrownBy(() -> call.accept(NodeEvacuation.of(admin, new NodeId(node))))
+                    .isInstanceOf(CancellationException.class);
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package io.quorate.statemachine.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.plan.ReplacementCandidate;
+import io.quorate.wal.stripe.chunk.ChunkUse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** One observation of the cluster, from which the targets for a node's replicas are chosen. Blocking; owned by one thread. */
+final class EvacuationSurvey {
+    /**
+     * A place that the node has in a shard.
+     *
+     * @param members those that the leader or the metadata lists
+     * @param successors members that an interrupted replacement may have added
+     */
+    record Replica(ShardDescriptor shard, Peer leaving, List<Peer> members, List<Peer> successors) {}
+
+    private final ClusterAdmin admin;
+    private final NodeId node;
+    private final Map<NodeId, NodeRecord> nodes = new TreeMap<>();
+    private final List<ShardRecord> shards = new ArrayList<>();
+    private final Map<String, JsonNode> statusByPeer = new HashMap<>();
+    private final Map<NodeId, Integer> load = new HashMap<>();
+
+    EvacuationSurvey(ClusterAdmin admin, NodeId node) {
+        this.admin = admin;
+        this.node = node;
+        for (JsonNode document : admin.nodes().path("nodes")) {
+            NodeRecord record = NodeRecord.read(document);
+            nodes.put(record.node(), record);
+        }
+        admin.shards().path("shards").forEach(document -> shards.add(ShardRecord.read((ObjectNode) document)));
+        // Every later step needs the metadata shard, so it regains its redundancy first.
+        shards.sort(Comparator.comparing(record -> !record.descriptor().shard().equals(MetadataShard.ID)));
+        shards.forEach(record ->
+                record.descriptor().peers().forEach(peer -> load.merge(peer.id().node(), 1, Integer::sum)));
+        admin.status().stream()
+                .filter(status -> !status.has("error"))
+                .forEach(status -> statusByPeer.put(status.path("peer").asText(), status));
+    }
+
+    boolean isRegistered() {
+        return nodes.containsKey(node);
+    }
+
+    List<ShardDescriptor> shards(ShardRecord.State state) {
+        return shards.stream()
+                .filter(record -> record.state() == state)
+                .map(ShardRecord::descriptor)
+                .toList();
+    }
+
+    Optional<Peer> memberAmong(List<Peer> peers) {
+        return peers.stream().filter(peer -> peer.id().node().equals(node)).findFirst();
+    }
+
+    List<Replica> replicas() {
+        List<Replica> replicas = new ArrayList<>();
+        for (ShardDescriptor shard : shards(ShardRecord.State.ACTIVE)) {
+            List<Peer> members = members(shard);
+            memberAmong(members)
+                    .ifPresent(
+                            leaving -> replicas.add(new Replica(shard, leaving, members, successors(shard, members))));
+        }
+        return replicas;
+    }
+
+    /** Returns the shards that the node still serves although it has been removed from them. */
+    List<ShardId> leftovers() {
+        JsonNode status = statusByPeer.getOrDefault(nodes.get(node).peer().toString(), ClusterCalls.none());
+        return shards(ShardRecord.State.ACTIVE).stream()
+                .filter(shard -> replicaIn(status, shard).findAny().isPresent())
+                .filter(shard -> memberAmong(members(shard)).isEmpty())
+                .map(ShardDescriptor::shard)
+                .toList();
+    }
+
+    private static Stream<JsonNode> replicaIn(JsonNode status, ShardDescriptor shard) {
+        return StreamSupport.stream(status.path("shards").spliterator(), false)
+                .filter(replica ->
+                        replica.path("shard").asText().equals(shard.shard().value()));
+    }
+
+    private List<Peer> members(ShardDescriptor shard) {
+        Map<PeerId, Peer> members = new LinkedHashMap<>();
+        shard.peers().forEach(peer -> members.put(peer.id(), peer));
+        statusByPeer.values().stream()
+                .flatMap(status -> replicaIn(status, shard))
+                .filter(replica -> replica.path("leads").asBoolean())
+                .flatMap(leader -> ClusterCalls.members(leader).stream())
+                .forEach(peer -> members.putIfAbsent(peer.id(), peer));
+        return List.copyOf(members.values());
+    }
+
+    private List<Peer> successors(ShardDescriptor shard, List<Peer> members) {
+        if (shard.consensus().isMultiMaster()) {
+            ShardMembers recorded = new ShardMembers(shard.shard(), shard.generation(), Set.copyOf(members));
+            MemberCondition condition = new MemberCondition(recorded, MemberCondition.Scope.GENERATION);
+            return new RosterChanges(admin.calls(), shard, condition, admin.progress())
+                    .successorOf(node).stream().toList();
+        }
+        return members.stream().filter(peer -> !shard.peers().contains(peer)).toList();
+    }
+
+    /**
+     * Chooses the node that takes over a replica: the one that has begun to, or else the best candidate.
+     *
+     * @throws AdminException {@code NO_TARGET} if there is none
+     */
+    NodeRecord chooseTarget(Replica seen, Set<NodeId> spares, Set<NodeId> excluded) {
+        // The shard may have had no leader during the survey, and only a leader knows of an interrupted replacement.
+        List<Peer> members = new ArrayList<>(seen.members());
+        if (!seen.shard().consensus().isMultiMaster()) {
+            admin.members(seen.shard().shard()).peers().stream()
+                    .filter(peer -> seen.members().stream()
+                            .noneMatch(known -> known.id().equals(peer.id())))
+                    .forEach(members::add);
+        }
+        NodeId target = successors(seen.shard(), members).stream()
+                .map(peer -> peer.id().node())
+                .filter(other -> !other.equals(node) && answers(other))
+                .findFirst()
+                .orElseGet(() -> best(members, seen.leaving().role(), spares, excluded));
+        load.merge(target, 1, Integer::sum);
+        return nodes.get(target);
+    }
+
+    private NodeId best(List<Peer> members, Role role, Set<NodeId> spares, Set<NodeId> excluded) {
+        List<String> stayingZones = members.stream()
+                .filter(peer -> peer.role().votes() && !peer.id().node().equals(node))
+                .map(peer -> Optional.ofNullable(nodes.get(peer.id().node()))
+                        .map(NodeRecord::zone)
+                        .orElse(""))
+                .toList();
+        List<ReplacementCandidate> candidates = nodes.values().stream()
+                .filter(other -> answers(other.node()) && !excluded.contains(other.node()))
+                .filter(other -> other.chunks() != ChunkUse.NONE || spares.contains(other.node()))
+                .filter(other ->
+                        members.stream().noneMatch(peer -> peer.id().node().equals(other.node())))
+                .map(other -> new ReplacementCandidate(
+                        other.node(), other.zone(), spares.contains(other.node()), load.getOrDefault(other.node(), 0)))
+                .toList();
+        return ReplacementCandidate.rank(candidates, stayingZones).stream()
+                .filter(candidate -> !role.votes()
+                        || candidate.keepsZonesApart(nodes.get(node).zone(), stayingZones))
+                .map(ReplacementCandidate::node)
+                .findFirst()
+                .orElseThrow(() -> new AdminException(
+                        "NO_TARGET",
+                        (candidates.isEmpty()
+                                        ? "every other node is a member already, down, drained or in maintenance"
+                                        : "every available node would put more voters into one zone")
+                                + "; add a node with 'quorate nodes add'"));
+    }
+
+    private boolean answers(NodeId other) {
+        return nodes.containsKey(other)
+                && statusByPeer.containsKey(nodes.get(other).peer().toString());
+    }
+}
