@@ -1,0 +1,88 @@
+package io.quorate.failover.plan;
+
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One change that the planner has chosen. API: stable.
+ *
+ * @param peer the leader, member or node that the change is about
+ * @param shard empty if the change is about a whole node
+ * @param target the new leader or member, for the kinds that have one
+ * @param candidates the first eight nodes that were considered as the target, best first
+ */
+public record FailoverAction(
+        Kind kind,
+        PeerId peer,
+        Optional<ShardConfiguration> shard,
+        Optional<Peer> target,
+        String reason,
+        List<RankedNode> candidates) {
+    /** Later versions may add kinds. */
+    public enum Kind {
+        /** Leadership moves from the peer to the target. */
+        MOVE_LEADER,
+        /** The target catches up and takes the peer's place. */
+        REPLACE,
+        /** The target takes the place of a peer that an unfinished replacement has already removed. */
+        FILL_VACANCY,
+        /** Ends an unfinished replacement, and takes its target out of the shard unless the shard needs its vote. */
+        WITHDRAW,
+        /** Deletes the replica that a returning node has of a shard of which it is no longer a member. */
+        DELETE_REPLICA,
+        /** Gives a failed node no chunks, so that the shards' leaders rebuild its chunks elsewhere. */
+        REBUILD_STRIPES,
+        /** Gives a node chunks again after it has returned. */
+        RESTORE_CHUNK_USE,
+        /** Removes a failed node from the cluster after it has been replaced everywhere. */
+        REMOVE_NODE
+    }
+
+    public FailoverAction {
+        candidates = candidates.stream().limit(RankedNode.MAX_KEPT).toList();
+    }
+
+    /** Returns {@code shard NAME} or {@code node NAME}. A subject has at most one change at a time. */
+    public String subject() {
+        return shard.map(seen -> subjectOf(seen.id())).orElseGet(() -> subjectOf(peer.node()));
+    }
+
+    static String subjectOf(ShardId shard) {
+        return "shard " + shard;
+    }
+
+    static String subjectOf(NodeId node) {
+        return "node " + node;
+    }
+
+    /** Returns true if the target becomes a member. */
+    public boolean addsMember() {
+        return kind == Kind.REPLACE || kind == Kind.FILL_VACANCY;
+    }
+
+    /** Returns how many voters the shard has once the target has become a member. */
+    int intendedVoters() {
+        return shard.orElseThrow().voters() + (kind == Kind.FILL_VACANCY ? 1 : 0);
+    }
+
+    /** Returns the subject and the change in words. */
+    public String summary() {
+        String to = target.map(member -> member.id().node().value()).orElse("");
+        String change =
+                switch (kind) {
+                    case MOVE_LEADER -> "move the leader from " + peer.node() + " to " + to;
+                    case REPLACE -> "replace " + peer.node() + " by " + to;
+                    case FILL_VACANCY -> "add " + to + " in the place that " + peer.node() + " left";
+                    case WITHDRAW -> "end the replacement of " + peer.node() + " by " + to;
+                    case DELETE_REPLICA -> "delete the stale replica on " + peer.node();
+                    case REBUILD_STRIPES -> "start to rebuild any chunks that it holds";
+                    case RESTORE_CHUNK_USE -> "give it chunks again";
+                    case REMOVE_NODE -> "remove it from the cluster";
+                };
+        return subject() + ": " + change;
+    }
+}

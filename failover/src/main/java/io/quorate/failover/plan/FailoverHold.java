@@ -1,0 +1,30 @@
+package io.quorate.failover.plan;
+
+import java.util.List;
+
+/**
+ * Why the planner does not act on something that is wrong. API: stable.
+ *
+ * @param subject {@code cluster}, {@code shard NAME} or {@code node NAME}
+ * @param candidates the first eight nodes that were considered and rejected
+ */
+public record FailoverHold(String subject, Cause cause, String reason, List<RankedNode> candidates) {
+    /** Later versions may add causes. */
+    public enum Cause {
+        DISABLED,
+        MAINTENANCE,
+        /** The planner's own node was paused, is cut off or has failed. */
+        UNRELIABLE_OBSERVER,
+        TOO_MANY_FAILED,
+        NO_QUORUM,
+        NO_CANDIDATE,
+        /** The member has not failed for long enough, or other changes come first. */
+        WAITING,
+        /** An earlier attempt failed, or the leader was moved recently. */
+        COOLDOWN
+    }
+
+    public FailoverHold {
+        candidates = candidates.stream().limit(RankedNode.MAX_KEPT).toList();
+    }
+}

@@ -1,0 +1,7 @@
+package io.quorate.failover.plan;
+
+import io.quorate.failover.detector.HealthReport;
+
+/** Everything that one plan depends on, apart from the planner's own cooldowns. */
+public record PlannerInput(
+        FailoverPolicy policy, FailoverLedger ledger, ClusterInventory cluster, HealthReport health) {}

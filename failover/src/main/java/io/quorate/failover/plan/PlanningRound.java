@@ -1,0 +1,156 @@
+package io.quorate.failover.plan;
+
+import io.quorate.failover.detector.Assessment;
+import io.quorate.failover.detector.Health;
+import io.quorate.failover.detector.HealthCause;
+import io.quorate.failover.detector.HealthReport;
+import io.quorate.failover.detector.NodeAssessment;
+import io.quorate.failover.detector.ReplicaAssessment;
+import io.quorate.failover.detector.ShardAssessment;
+import io.quorate.failover.plan.ClusterInventory.ActiveShard;
+import io.quorate.failover.plan.FailoverHold.Cause;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** One plan while it is being made, and the facts that its rules share. The first action for a subject wins. */
+final class PlanningRound {
+    private static final int MAX_COPIES = 4;
+    private static final int MAX_OF_OTHER_KIND = 16;
+
+    final FailoverPolicy policy;
+    final FailoverLedger ledger;
+    final ClusterInventory cluster;
+    final HealthReport health;
+    final PlannerMemory memory;
+
+    private final Map<NodeId, String> zones = new HashMap<>();
+    private final Map<String, FailoverAction> actions = new LinkedHashMap<>();
+    private final List<FailoverHold> holds = new ArrayList<>();
+
+    PlanningRound(PlannerInput input, PlannerMemory memory) {
+        this.policy = input.policy();
+        this.ledger = input.ledger();
+        this.cluster = input.cluster();
+        this.health = input.health();
+        this.memory = memory;
+        cluster.nodes().forEach(node -> zones.put(node.peer().node(), node.zone()));
+    }
+
+    /** Returns the report of a shard, unless it is of another generation than the metadata lists. */
+    Optional<ShardAssessment> assessment(ActiveShard shard) {
+        return health.shard(shard.id()).filter(seen -> seen.generation().equals(shard.generation()));
+    }
+
+    List<ShardAssessment> assessments() {
+        return cluster.shards().stream()
+                .flatMap(shard -> assessment(shard).stream())
+                .toList();
+    }
+
+    String zoneOf(PeerId peer) {
+        return zones.getOrDefault(peer.node(), "");
+    }
+
+    boolean inMaintenance(PeerId peer) {
+        return policy.maintenance().contains(peer.node());
+    }
+
+    boolean answers(PeerId peer) {
+        return health.node(peer).filter(NodeAssessment::answers).isPresent();
+    }
+
+    boolean isHealthy(PeerId peer) {
+        return health.stateOf(peer) == Health.HEALTHY && answers(peer);
+    }
+
+    /** Returns true if a quorum can count on the replica. */
+    boolean works(ReplicaAssessment replica) {
+        Health state = replica.health().state();
+        return (state == Health.HEALTHY || state == Health.DEGRADED)
+                && answers(replica.member().id());
+    }
+
+    /** Returns how long a failure has lasted outside maintenance; zero unless there is evidence of it now. */
+    Duration failedFor(PeerId peer, Assessment assessment) {
+        HealthCause cause = assessment.cause() == HealthCause.NODE
+                ? health.node(peer).map(node -> node.health().cause()).orElse(HealthCause.NODE)
+                : assessment.cause();
+        if (assessment.state() != Health.FAILED
+                || cause == HealthCause.RECOVERING
+                || cause == HealthCause.PARTITIONED) {
+            return Duration.ZERO;
+        }
+        long since = Math.max(assessment.sinceMillis(), memory.maintenanceEnd(peer.node()));
+        return Duration.ofMillis(health.nowMillis() - since);
+    }
+
+    boolean isLost(PeerId peer, Assessment assessment) {
+        return !inMaintenance(peer) && failedFor(peer, assessment).compareTo(policy.replaceAfter()) >= 0;
+    }
+
+    String describe(PeerId peer, Assessment assessment) {
+        return peer.node() + " has been " + assessment.state() + " for "
+                + health.timeIn(assessment).toSeconds() + " s"
+                + (assessment.reason().isEmpty() ? "" : " (" + assessment.reason() + ")");
+    }
+
+    /** Lets a running action continue, unless a more urgent one has taken its subject. */
+    void keep(FailoverAction running) {
+        actions.putIfAbsent(running.subject(), running);
+    }
+
+    /** Adds an action to the plan, and returns false if it has to wait. */
+    boolean propose(FailoverAction action) {
+        String subject = action.subject();
+        if (actions.containsKey(subject)) {
+            return false;
+        }
+        if (!action.equals(memory.running.get(subject))) {
+            if (memory.isBackingOff(action)) {
+                hold(
+                        subject,
+                        Cause.COOLDOWN,
+                        "the last attempt failed, and will be repeated: " + memory.lastFailureOf(action));
+                return false;
+            }
+            if (memory.awaitsReport(subject) || isAtLimit(action)) {
+                hold(subject, Cause.WAITING, action.reason() + "; waiting for earlier changes");
+                return false;
+            }
+        }
+        actions.put(subject, action);
+        return true;
+    }
+
+    /** The metadata shard never queues behind the copies of large shards. */
+    private boolean isAtLimit(FailoverAction action) {
+        long alike = Stream.concat(actions.values().stream(), memory.running.values().stream())
+                .filter(other -> action.addsMember() ? other.addsMember() : other.kind() == action.kind())
+                .map(FailoverAction::subject)
+                .distinct()
+                .count();
+        return alike >= (action.addsMember() ? MAX_COPIES : MAX_OF_OTHER_KIND)
+                && !action.subject().equals(FailoverAction.subjectOf(ShardId.METADATA));
+    }
+
+    void hold(String subject, Cause cause, String reason) {
+        hold(subject, cause, reason, List.of());
+    }
+
+    void hold(String subject, Cause cause, String reason, List<RankedNode> candidates) {
+        holds.add(new FailoverHold(subject, cause, reason, candidates));
+    }
+
+    FailoverPlan result() {
+        return new FailoverPlan(List.copyOf(actions.values()), holds);
+    }
+}
