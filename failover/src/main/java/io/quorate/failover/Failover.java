@@ -3,6 +3,7 @@ package io.quorate.failover;
 import io.quorate.failover.detector.HealthEvent;
 import io.quorate.failover.detector.HealthReport;
 import io.quorate.failover.detector.HealthSettings;
+import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.monitor.HealthMonitor;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
@@ -50,6 +51,7 @@ public final class Failover implements AutoCloseable {
 
     private void attachModules() {
         attach(monitor);
+        attach(new FailoverModule(monitor));
     }
 
     private synchronized void attach(NodeModule module) {

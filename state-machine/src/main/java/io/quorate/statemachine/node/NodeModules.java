@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.NodeModule;
 
 /** Attaches modules to a node. It is separate from {@link QuorateNode}, whose methods are stable. API: internal. */
@@ -13,5 +14,10 @@ public final class NodeModules {
      */
     public static Runnable attach(QuorateNode node, NodeModule module) {
         return node.modules().attach(module);
+    }
+
+    /** Returns the connections of an admin, over which a module's client calls the module's operations. */
+    public static ClusterCalls calls(ClusterAdmin admin) {
+        return admin.calls();
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.ObjectJson;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +59,28 @@ public final class NodeRemoval {
             tell(known);
         }
         return removed;
+    }
+
+    /** Removes one incarnation of a node, but only while it is down and no striped file still needs its chunks. */
+    public void removeFailed(PeerId peer, long deadline) {
+        NodeId node = peer.node();
+        NodeRecord known = NodeRecord.read(look(node, deadline));
+        checkNoMember(node, deadline);
+        try {
+            checkHoldsNoChunks(node, deadline);
+        } catch (AdminException e) {
+            throw e.error().equals("HOLDS_CHUNKS")
+                    ? new AdminException(
+                            e.error(),
+                            "the chunks on " + node + " have not all been rebuilt yet; see 'quorate raid status'",
+                            e)
+                    : e;
+        }
+        if (isAliveAndEmpty(known)) {
+            throw new AdminException("ALIVE", "node " + node + " answers again");
+        }
+        ObjectNode arguments = ClusterCalls.none().put("node", node.value()).put("peer", peer.toString());
+        calls.onLeader(MetadataShard.ID, "nodes.remove", arguments, deadline);
     }
 
     /** A change of members that was broken off may have let it in unknown to the metadata; the leaders know. */

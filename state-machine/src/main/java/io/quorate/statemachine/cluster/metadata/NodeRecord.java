@@ -101,7 +101,7 @@ public record NodeRecord(
     /** What a node that was removed is told, and whoever tries to add it. */
     public static String textOfRemoved(PeerId life) {
         return life
-                + " was removed from the cluster with 'quorate nodes remove', and this life of its disk does not come back:"
+                + " was removed from the cluster with 'quorate nodes remove' or by automatic failover, and this life of its disk does not come back:"
                 + " no shard needs what it keeps, and what it had of striped files others make anew. To bring the machine back, stop the node, empty its data directory, and start"
                 + " it: it is a new peer then, which 'quorate peers add SHARD HOST:PORT' makes a member";
     }

@@ -1,0 +1,132 @@
+package io.quorate.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.execute.FailoverJson;
+import io.quorate.failover.execute.FailoverModule;
+import io.quorate.failover.plan.FailoverDecision;
+import io.quorate.failover.plan.FailoverPlan;
+import io.quorate.failover.plan.FailoverPolicy;
+import io.quorate.failover.plan.FailoverStatus;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * Configures and inspects a cluster's automatic failover. Methods block, can be repeated, and fail with an {@link AdminException}. Its
+ * error is {@code UNSUPPORTED} if the metadata leader does not run {@link Failover}. Each change returns the new policy. API: stable.
+ */
+public final class FailoverAdmin {
+    private final ClusterCalls calls;
+
+    private FailoverAdmin(ClusterCalls calls) {
+        this.calls = calls;
+    }
+
+    /** Returns an instance that uses the connections and the timeout of a {@link ClusterAdmin}, for as long as that is open. */
+    public static FailoverAdmin of(ClusterAdmin admin) {
+        return new FailoverAdmin(NodeModules.calls(admin));
+    }
+
+    /** Enables failover, which replaces members that have failed for the given time. The rest of the policy stays. */
+    public FailoverPolicy enable(Duration replaceAfter) {
+        return update(policy -> policy.withEnabled(true).withReplaceAfter(replaceAfter));
+    }
+
+    /** Disables failover. A running replacement is withdrawn, unless it has already removed the old member. */
+    public FailoverPolicy disable() {
+        return update(policy -> policy.withEnabled(false));
+    }
+
+    /** Begins or ends maintenance of the whole cluster, during which no change begins. */
+    public FailoverPolicy setPaused(boolean paused) {
+        return update(policy -> policy.withPaused(paused));
+    }
+
+    /** Begins or ends maintenance of a registered node. */
+    public FailoverPolicy setMaintenance(NodeId node, boolean on) {
+        return update(
+                policy -> policy.withMaintenance(node, on), ClusterCalls.none().put("node", node.value()));
+    }
+
+    /** Makes a registered node a spare, or an ordinary node again. */
+    public FailoverPolicy setSpare(NodeId node, boolean on) {
+        return update(policy -> policy.withSpare(node, on), ClusterCalls.none().put("node", node.value()));
+    }
+
+    /**
+     * Changes the policy atomically. The function is called again after a conflict or a lost answer, so it should be idempotent.
+     *
+     * @throws AdminException {@code UNKNOWN_NODE} if the policy names a node that is not registered; {@code REFUSED} if it adds a
+     *     preferred zone that has no node
+     */
+    public FailoverPolicy update(UnaryOperator<FailoverPolicy> change) {
+        return update(change, ClusterCalls.none());
+    }
+
+    private FailoverPolicy update(UnaryOperator<FailoverPolicy> change, ObjectNode arguments) {
+        long deadline = calls.deadline();
+        return FailoverJson.readPolicy(calls.eventually(deadline, "the change of the failover policy", () -> {
+            FailoverPolicy before = FailoverJson.readStatus(call(FailoverModule.STATUS, readOnly(), deadline))
+                    .policy();
+            arguments.set("expected", FailoverJson.write(before));
+            arguments.set("policy", FailoverJson.write(change.apply(before)));
+            return call(FailoverModule.SET_POLICY, arguments, deadline);
+        }));
+    }
+
+    public FailoverPolicy policy() {
+        return status().policy();
+    }
+
+    /** Returns the policy, what the planner is doing, and what holds it back. */
+    public FailoverStatus status() {
+        return FailoverJson.readStatus(read(FailoverModule.STATUS, readOnly()));
+    }
+
+    /** Returns what the planner would do now if failover were enabled and the cluster not in maintenance. Changes nothing. */
+    public FailoverPlan plan() {
+        return FailoverJson.readPlan(read(FailoverModule.PLAN, readOnly()));
+    }
+
+    /** Returns the newest decisions, oldest first. The cluster keeps 250 moves of leaders and 250 other decisions. */
+    public List<FailoverDecision> history(int limit) {
+        if (limit < 1) {
+            throw new IllegalArgumentException("limit < 1: " + limit);
+        }
+        return FailoverJson.readHistory(read(FailoverModule.HISTORY, readOnly().put("limit", limit)));
+    }
+
+    /** Returns arguments with which a call does not count towards {@link ClusterAdmin#mayHaveChanged}. */
+    private static ObjectNode readOnly() {
+        return ClusterCalls.none().put("dryRun", true);
+    }
+
+    private JsonNode read(String operation, ObjectNode arguments) {
+        long deadline = calls.deadline();
+        return calls.eventually(deadline, "'" + operation + "'", () -> call(operation, arguments, deadline));
+    }
+
+    private JsonNode call(String operation, ObjectNode arguments, long deadline) {
+        String leader =
+                calls.findLeader(ShardId.METADATA, List.of()).path("address").asText();
+        try {
+            return calls.call(leader, operation, arguments, ClusterCalls.remaining(deadline));
+        } catch (AdminException e) {
+            if (!e.error().equals("UNKNOWN_OPERATION")) {
+                throw e;
+            }
+            throw new AdminException(
+                    "UNSUPPORTED",
+                    "the metadata leader at " + leader
+                            + " does not run failover: it is stopping, is of an older version, or is embedded without Failover.start",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,246 @@
+package io.quorate.failover.execute;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.plan.FailoverAction;
+import io.quorate.failover.plan.FailoverAction.Kind;
+import io.quorate.failover.plan.FailoverDecision;
+import io.quorate.failover.plan.FailoverDecision.Outcome;
+import io.quorate.failover.plan.FailoverLedger;
+import io.quorate.failover.plan.PlannerInput;
+import io.quorate.failover.plan.ShardConfiguration;
+import io.quorate.statemachine.cluster.admin.NodeRemoval;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ShardMembers;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Generation;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.stripe.chunk.ChunkUse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out one action with the operators' workflows. Blocking and interruptible; every action can be repeated. */
+final class ActionRunner implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ActionRunner.class);
+
+    /** While a newcomer catches up, this counts from its last progress. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+
+    private final FailoverStore store;
+    private final PlannerInput seen;
+    private final FailoverAction action;
+    private final FailoverDecision decision;
+    private final ClusterAdmin admin;
+    private final ClusterCalls calls;
+
+    ActionRunner(ModuleContext node, FailoverStore store, PlannerInput seen, FailoverAction action) {
+        this.store = store;
+        this.seen = seen;
+        this.action = action;
+        this.decision = FailoverDecision.begin(action, node.self().node(), Instant.now());
+        this.admin = new ClusterAdmin(List.of(node.address()), node.settings().tls(), TIMEOUT, this::progress)
+                .bindTo(node.cluster());
+        this.calls = NodeModules.calls(admin);
+    }
+
+    private void progress(String line) {
+        log.debug("[{}] {}: {}", decision.planner(), action.subject(), line);
+    }
+
+    void run() {
+        switch (action.kind()) {
+            case MOVE_LEADER -> moveLeader();
+            case REPLACE, FILL_VACANCY -> addMember();
+            case WITHDRAW -> withdraw();
+            case DELETE_REPLICA -> deleteReplica();
+            case REBUILD_STRIPES -> confirm(this::stopChunks);
+            case RESTORE_CHUNK_USE -> confirm(this::restoreChunks);
+            case REMOVE_NODE -> removeNode();
+            default -> throw new AssertionError("unhandled: " + action.kind());
+        }
+    }
+
+    /** Makes a change of the ledger only if this node still leads, and the decision's premises still hold. */
+    private FailoverLedger confirm(Consumer<FailoverTransaction> change) {
+        return store.update(now -> {
+            if (!now.policy().equals(seen.policy())
+                    || !now.ledger().openFor(action).equals(seen.ledger().openFor(action))) {
+                throw new AdminException("CONFLICT", "the failover state has changed since the decision");
+            }
+            change.accept(now);
+        });
+    }
+
+    private FailoverLedger confirm() {
+        return confirm(now -> {});
+    }
+
+    private ShardMembers expected() {
+        ShardConfiguration shard = action.shard().orElseThrow();
+        return new ShardMembers(shard.id(), shard.generation(), Set.copyOf(shard.members()));
+    }
+
+    private void checkUnchanged(ShardMembers actual) {
+        if (!actual.equals(expected())) {
+            throw new AdminException(
+                    ShardMembers.CHANGED, "the members of " + action.subject() + " have changed since the decision");
+        }
+    }
+
+    /** Asks only the leader that the planner saw. It does not use the metadata shard, whose leader may be the node with the hung disk. */
+    private void moveLeader() {
+        ShardId shard = expected().shard();
+        String address = expected().on(action.peer().node()).orElseThrow().address();
+        JsonNode leader = calls.statusOf(shard, address)
+                .filter(status -> status.path("leads").asBoolean()
+                        && status.path("self").asText().equals(action.peer().toString()))
+                .orElseThrow(() -> new AdminException(
+                        "NOT_LEADER", action.peer().node() + " no longer leads the shard, or does not answer"));
+        checkUnchanged(new ShardMembers(
+                shard, new Generation(leader.path("generation").asLong()), Set.copyOf(ClusterCalls.members(leader))));
+        Peer target = action.target().orElseThrow();
+        ObjectNode arguments = ClusterCalls.none()
+                .put("shard", shard.value())
+                .put("target", target.id().toString())
+                .put("timeoutMillis", TRANSFER_TIMEOUT.toMillis());
+        try {
+            calls.call(address, "leader.transfer", arguments, TRANSFER_TIMEOUT.plusSeconds(1));
+        } catch (AdminException unconfirmed) {
+            if (calls.statusOf(shard, target.address())
+                    .filter(status -> status.path("leads").asBoolean())
+                    .isEmpty()) {
+                throw unconfirmed;
+            }
+        }
+    }
+
+    private void addMember() {
+        FailoverDecision open = confirm(now -> now.apply(now.ledger().begin(decision)))
+                .openFor(action)
+                .orElseThrow();
+        Peer target = action.target().orElseThrow();
+        String found = calls.eventually(
+                        calls.deadline(),
+                        "node " + target.id().node(),
+                        () -> calls.call(target.address(), "hello", ClusterCalls.none(), ClusterCalls.STEP))
+                .path("peer")
+                .asText();
+        if (!found.equals(target.id().toString())) {
+            throw new AdminException(
+                    "UNKNOWN_PEER", found + " answers at " + target.address() + " instead of " + target.id());
+        }
+        conclude(
+                open,
+                action.kind() == Kind.REPLACE
+                        ? admin.replacePeer(expected(), action.peer().node(), target.address())
+                        : admin.addPeer(expected(), target.address(), target.role()));
+    }
+
+    /** Removing a node that is not a member waits for a change in progress, and then records the members in the metadata. */
+    private void withdraw() {
+        FailoverDecision open = confirm().openFor(action).orElseThrow();
+        ShardMembers members = admin.members(expected().shard());
+        checkUnchanged(members);
+        PeerId target = action.target().orElseThrow().id();
+        if (FailoverLedger.removesTarget(open, action.shard().orElseThrow())
+                && (members.peers().stream().map(Peer::id).anyMatch(target::equals) || isOutsider(target))) {
+            members = admin.removePeer(members, target.node());
+        } else if (isOutsider(action.peer())) {
+            members = admin.removePeer(members, action.peer().node());
+        }
+        conclude(open, members);
+    }
+
+    private void conclude(FailoverDecision open, ShardMembers members) {
+        ShardConfiguration result =
+                new ShardConfiguration(members.shard(), members.generation(), List.copyOf(members.peers()));
+        store.update(now -> now.apply(now.ledger().conclude(open, result, action.reason(), Instant.now())));
+    }
+
+    /** Returns true for a peer that the cluster has, and whose node is not among the expected members. */
+    private boolean isOutsider(PeerId peer) {
+        return expected().on(peer.node()).isEmpty()
+                && seen.cluster().nodes().stream().anyMatch(node -> node.peer().equals(peer));
+    }
+
+    private void deleteReplica() {
+        confirm();
+        checkUnchanged(admin.members(expected().shard()));
+        if (isOutsider(action.peer())) {
+            admin.removePeer(expected(), action.peer().node());
+            checkDeleted();
+        }
+        store.update(now ->
+                now.setLedger(now.ledger().withStale(action.peer(), expected().shard(), false)));
+    }
+
+    /** The removal succeeds even if the node cannot be told. */
+    private void checkDeleted() {
+        String shard = expected().shard().value();
+        String address = seen.health().node(action.peer()).orElseThrow().address();
+        for (JsonNode replica : calls.call(
+                        address, "status", ClusterCalls.none().put("shard", shard), ClusterCalls.STEP)
+                .path("shards")) {
+            if (replica.path("shard").asText().equals(shard)) {
+                throw new AdminException("FAILED", action.peer().node() + " still has its replica");
+            }
+        }
+    }
+
+    private void stopChunks(FailoverTransaction now) {
+        ChunkUse before = now.setChunkUse(action.peer(), ChunkUse.NONE);
+        if (before != ChunkUse.NONE) {
+            now.setLedger(now.ledger().withRebuilding(action.peer(), Optional.of(before.toString())));
+        }
+    }
+
+    private void restoreChunks(FailoverTransaction now) {
+        Optional.ofNullable(now.ledger().rebuilding().get(action.peer()))
+                .ifPresent(use -> now.setChunkUse(action.peer(), ChunkUse.parse(use)));
+        now.setLedger(now.ledger().withRebuilding(action.peer(), Optional.empty()));
+    }
+
+    private void removeNode() {
+        confirm();
+        new NodeRemoval(calls, this::progress).removeFailed(action.peer(), calls.deadline());
+    }
+
+    /** Adds the result to the history, on whichever node leads by now. Replacements enter the history through the ledger instead. */
+    void record(Outcome outcome, String detail) {
+        if (action.addsMember() || action.kind() == Kind.WITHDRAW) {
+            return;
+        }
+        try {
+            calls.onLeader(
+                    MetadataShard.ID,
+                    FailoverModule.RECORD,
+                    FailoverJson.writeDecision(decision.end(outcome, detail, Instant.now())),
+                    calls.deadline());
+        } catch (AdminException e) {
+            log.warn(
+                    "[{}] the failover history may lack '{}': {}",
+                    decision.planner(),
+                    action.summary(),
+                    e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        admin.close();
+    }
+}

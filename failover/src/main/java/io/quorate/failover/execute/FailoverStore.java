@@ -1,0 +1,59 @@
+package io.quorate.failover.execute;
+
+import io.quorate.failover.plan.FailoverLedger;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminException;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Reads and changes the failover state on the metadata leader. One thread makes all changes, so that they do not conflict with each
+ * other, and so that interrupting an action never interrupts the metadata shard. Thread-safe and blocking.
+ */
+final class FailoverStore {
+    private static final int MAX_WAITING = 256;
+
+    private final ModuleContext node;
+    private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(MAX_WAITING), DaemonThreads.named("failover-store"));
+
+    FailoverStore(ModuleContext node) {
+        this.node = node;
+    }
+
+    /** Reads linearizably, which a deposed leader cannot. */
+    FailoverTransaction read() {
+        return new FailoverTransaction(node.requireLedMetadata());
+    }
+
+    /** Commits a change, and returns the ledger after it. */
+    FailoverLedger update(Consumer<FailoverTransaction> change) {
+        try {
+            return CompletableFuture.supplyAsync(() -> commit(change), writer).join();
+        } catch (RejectedExecutionException e) {
+            throw new AdminException(
+                    "METADATA_UNAVAILABLE",
+                    "the node is stopping, or " + MAX_WAITING + " changes of the failover state are waiting",
+                    e);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof AdminException refusal ? refusal : e;
+        }
+    }
+
+    private FailoverLedger commit(Consumer<FailoverTransaction> change) {
+        FailoverTransaction transaction = read();
+        change.accept(transaction);
+        transaction.commit();
+        return transaction.ledger();
+    }
+
+    void close() {
+        writer.shutdown();
+    }
+}

@@ -1,0 +1,152 @@
+package io.quorate.failover.execute;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.plan.ClusterInventory;
+import io.quorate.failover.plan.ClusterInventory.ActiveShard;
+import io.quorate.failover.plan.ClusterInventory.RegisteredNode;
+import io.quorate.failover.plan.FailoverDecision;
+import io.quorate.failover.plan.FailoverLedger;
+import io.quorate.failover.plan.FailoverPolicy;
+import io.quorate.statemachine.cluster.metadata.FailoverRecord;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Zones;
+import io.quorate.wal.stripe.chunk.ChunkUse;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** One reading of the failover state, without the nodes and shards that are gone, and the changes to commit on top of it. Blocking. */
+final class FailoverTransaction {
+    private final MetadataShard metadata;
+    private final Optional<ObjectNode> stored;
+    private final ClusterInventory cluster;
+    private final Map<String, FailoverDecision> history = new TreeMap<>();
+    private final List<MetadataShard.Change> changes = new ArrayList<>();
+    private FailoverDocument document;
+
+    FailoverTransaction(MetadataShard metadata) {
+        this.metadata = metadata;
+        this.stored = metadata.get(FailoverRecord.KEY);
+        this.cluster = inventory(metadata);
+        this.document = stored.map(FailoverDocument::read).orElse(FailoverDocument.ABSENT);
+        apply(ledger().prune(cluster, Instant.now()));
+        for (NodeId gone : unknownNodes(policy())) {
+            document = document.with(policy().withSpare(gone, false).withMaintenance(gone, false));
+        }
+    }
+
+    private static ClusterInventory inventory(MetadataShard metadata) {
+        List<RegisteredNode> nodes = metadata.list(NodeRecord.PREFIX).values().stream()
+                .map(NodeRecord::read)
+                .filter(NodeRecord::isRegistered)
+                .map(node ->
+                        new RegisteredNode(node.peer(), node.address(), node.zone(), node.chunks() == ChunkUse.NONE))
+                .toList();
+        List<ActiveShard> shards = metadata.list(ShardRecord.PREFIX).values().stream()
+                .map(ShardRecord::read)
+                .filter(shard -> shard.state() == ShardRecord.State.ACTIVE)
+                .map(ShardRecord::descriptor)
+                .map(shard -> new ActiveShard(
+                        shard.shard(), shard.generation(), shard.consensus().isMultiMaster()))
+                .toList();
+        return new ClusterInventory(nodes, shards);
+    }
+
+    FailoverPolicy policy() {
+        return document.policy();
+    }
+
+    FailoverLedger ledger() {
+        return document.ledger();
+    }
+
+    ClusterInventory cluster() {
+        return cluster;
+    }
+
+    private List<NodeId> nodeNames() {
+        return cluster.nodes().stream().map(node -> node.peer().node()).toList();
+    }
+
+    private Set<NodeId> unknownNodes(FailoverPolicy policy) {
+        Set<NodeId> named = new TreeSet<>(policy.spares());
+        named.addAll(policy.maintenance());
+        nodeNames().forEach(named::remove);
+        return named;
+    }
+
+    void checkKnown(NodeId node) {
+        if (!nodeNames().contains(node)) {
+            throw new AdminException("UNKNOWN_NODE", "the cluster has no node " + node + "; it has " + nodeNames());
+        }
+    }
+
+    void setPolicy(FailoverPolicy policy) {
+        unknownNodes(policy).forEach(this::checkKnown);
+        Set<String> zones = new TreeSet<>();
+        cluster.nodes().forEach(node -> zones.addAll(List.of(node.zone(), Zones.datacentreOf(node.zone()))));
+        zones.remove("");
+        for (String zone : policy.preferredZones()) {
+            if (!zones.contains(zone) && !policy().preferredZones().contains(zone)) {
+                throw new AdminException(
+                        "REFUSED",
+                        "no node is in zone " + zone + "; the zones are " + zones
+                                + ", and 'quorate nodes zone' sets them");
+            }
+        }
+        document = document.with(policy);
+    }
+
+    void apply(FailoverLedger.Update update) {
+        document = document.with(update, history);
+    }
+
+    void setLedger(FailoverLedger ledger) {
+        apply(new FailoverLedger.Update(ledger, List.of()));
+    }
+
+    /** Changes which chunks a node is given, and returns its earlier setting. */
+    ChunkUse setChunkUse(PeerId peer, ChunkUse use) {
+        String key = NodeRecord.key(peer.node());
+        Optional<ObjectNode> before = metadata.get(key);
+        NodeRecord node = before.map(NodeRecord::read)
+                .filter(record -> record.isRegistered() && record.peer().equals(peer))
+                .orElseThrow(() -> new AdminException("UNKNOWN_NODE", peer + " is no longer part of the cluster"));
+        changes.add(new MetadataShard.Change(
+                key, before, Optional.of(node.given(use).write())));
+        return node.chunks();
+    }
+
+    /** @throws AdminException {@code CONFLICT} if a document has changed since it was read */
+    void commit() {
+        if (changes.isEmpty()
+                && document.equals(stored.map(FailoverDocument::read).orElse(FailoverDocument.ABSENT))) {
+            return;
+        }
+        changes.add(new MetadataShard.Change(FailoverRecord.KEY, stored, Optional.of(document.write())));
+        history.forEach((key, decision) -> changes.add(
+                new MetadataShard.Change(key, metadata.get(key), Optional.of(FailoverJson.writeDecision(decision)))));
+        metadata.replaceAll(changes);
+    }
+
+    /** Returns the newest decisions, with the running replacements among them, oldest first. */
+    List<FailoverDecision> history(int limit) {
+        Map<Long, FailoverDecision> byId = new TreeMap<>();
+        ledger().open().values().forEach(decision -> byId.put(decision.id(), decision));
+        history.values().forEach(decision -> byId.put(decision.id(), decision));
+        metadata.list(FailoverDocument.HISTORY).values().stream()
+                .map(FailoverJson::readDecision)
+                .forEach(decision -> byId.put(decision.id(), decision));
+        return byId.values().stream().skip(Math.max(0, byId.size() - limit)).toList();
+    }
+}

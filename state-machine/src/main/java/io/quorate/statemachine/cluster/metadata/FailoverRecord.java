@@ -1,0 +1,31 @@
+package io.quorate.statemachine.cluster.metadata;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.topology.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The part of the failover module's document that the placement of replicas depends on. */
+public final class FailoverRecord {
+    public static final String KEY = "failover/state";
+    public static final String POLICY = "policy";
+    public static final String SPARES = "spares";
+    public static final String MAINTENANCE = "maintenance";
+
+    private FailoverRecord() {}
+
+    /** Returns the nodes for a new shard: without spares and nodes in maintenance, as far as enough others remain. */
+    public static Set<NodeId> placeable(MetadataShard metadata, Set<NodeId> nodes, int replicas) {
+        JsonNode policy = metadata.get(KEY).orElseGet(DescriptorJson::object).path(POLICY);
+        Set<NodeId> left = new TreeSet<>(nodes);
+        for (String reserved : List.of(MAINTENANCE, SPARES)) {
+            for (JsonNode name : policy.path(reserved)) {
+                if (left.size() > replicas) {
+                    left.remove(new NodeId(name.asText()));
+                }
+            }
+        }
+        return left;
+    }
+}
