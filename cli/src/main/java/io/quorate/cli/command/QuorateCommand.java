@@ -1,6 +1,7 @@
 package io.quorate.cli.command;
 
 import io.quorate.cli.command.bench.BenchCommand;
+import io.quorate.cli.command.cluster.FailoverCommand;
 import io.quorate.cli.command.cluster.InitCommand;
 import io.quorate.cli.command.cluster.LeaderCommand;
 import io.quorate.cli.command.cluster.MembersCommand;
@@ -57,6 +58,7 @@ import picocli.CommandLine.Command;
             PeersCommand.class,
             TopologyCommand.class,
             LeaderCommand.class,
+            FailoverCommand.class,
             KvCommand.class,
             CrdtCommand.class,
             ConflictsCommand.class,
