@@ -11,6 +11,9 @@ listen: 127.0.0.1:7001
 # Address that others use to reach this node, where it is not the one above.
 # advertise: n1.example.org:7001
 
+# Where to look for the other nodes of the cluster. Needed only when they all change their addresses at once.
+# seeds: [127.0.0.1:7001, 127.0.0.1:7002, 127.0.0.1:7003]
+
 # Everything this node keeps. No default; one node, one directory. An empty one is formatted at the first start.
 dataDirectory: ../data/n1
 

@@ -10,12 +10,14 @@ import io.quorate.cli.tls.TlsMaterial;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.cli.yaml.YamlFile;
+import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.membership.MembershipPreset;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -69,6 +71,7 @@ public final class ConfigFile {
                 "host:port for other nodes and clients, for example 127.0.0.1:7001",
                 orUrl(root, open ? text -> DaemonConfig.requireMutual(bindable(text)) : address));
         Optional<ListenAddress> advertise = advertise(root, listen);
+        List<String> seeds = root.list("seeds", orUrl(root, ConfigFile::seed).andThen(ListenAddress::toString));
         Optional<Path> data =
                 root.required("dataDirectory", "where this node keeps everything; there is no default", this::path);
         Optional<ListenAddress> http = root.optional(
@@ -123,7 +126,8 @@ public final class ConfigFile {
                 promoteStandbysAfter,
                 drain,
                 sendDelay,
-                membership));
+                membership,
+                seeds));
     }
 
     private static MembershipPreset membership(String text) {
@@ -132,6 +136,13 @@ public final class ConfigFile {
             case "wan" -> MembershipPreset.WAN;
             default -> throw new IllegalArgumentException("there is no preset '" + text + "', only lan, wan");
         };
+    }
+
+    /** A seed's name need not resolve yet, so it is not looked up. */
+    private static ListenAddress seed(String text) {
+        ListenAddress address = ListenAddress.parse(text);
+        NodeAddress.parse(address.toString());
+        return address;
     }
 
     private static ListenAddress bindable(String text) {

@@ -8,6 +8,7 @@ import io.quorate.wal.membership.MembershipPreset;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -33,6 +34,7 @@ import java.util.Optional;
  * @param drain for how long a stop may hand over what the node leads, 1 ms to 1 h
  * @param sendDelay as {@link io.quorate.statemachine.raft.RatisSettings#sendDelay}
  * @param membership timings of the membership protocol
+ * @param seeds where it looks for the nodes of its cluster, besides their last known addresses
  */
 public record DaemonConfig(
         NodeId node,
@@ -53,7 +55,8 @@ public record DaemonConfig(
         Optional<Duration> promoteStandbysAfter,
         Duration drain,
         Duration sendDelay,
-        MembershipPreset membership) {
+        MembershipPreset membership,
+        List<String> seeds) {
     static final long DEFAULT_MEMORY = 224L << 20;
     static final long LEAST_MEMORY = 32L << 20;
     static final long MOST_MEMORY = 1L << 40;
@@ -70,6 +73,7 @@ public record DaemonConfig(
 
     public DaemonConfig {
         Objects.requireNonNull(node, "node");
+        seeds = List.copyOf(seeds);
         Objects.requireNonNull(preset, "preset");
         Objects.requireNonNull(limits, "limits");
         Objects.requireNonNull(checkpoints, "checkpoints");

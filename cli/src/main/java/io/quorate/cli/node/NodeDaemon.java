@@ -110,7 +110,8 @@ public final class NodeDaemon implements AutoCloseable {
                         seal.map(key -> new HttpShipping(key, tls.map(TlsMaterial::context))),
                         new ArchivePlaces(config.archiveKey().map(ArchiveKey::read), config.s3())::open,
                         config.promoteStandbysAfter()),
-                config.membership());
+                config.membership(),
+                config.seeds());
         QuorateNode opened = listening("listen", "listen", config.listen(), () -> new QuorateNode(settings));
         node = Optional.of(opened);
         failover = Optional.of(Failover.start(

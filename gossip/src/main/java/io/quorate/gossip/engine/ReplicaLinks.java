@@ -46,9 +46,15 @@ final class ReplicaLinks {
         }
     }
 
+    /** Returns where a replica is now, or null if that is not known yet. */
+    String addressOf(Origin replica) {
+        String recorded = file.addresses().get(replica);
+        return recorded == null ? null : parts.transport().addressOf(replica.peer(), recorded);
+    }
+
     /** Drops the messages if the address is not known yet. */
     void send(Action.Send send) {
-        String address = file.addresses().get(send.to());
+        String address = addressOf(send.to());
         if (address != null) {
             ShardDescriptor shard = parts.shard();
             Origin self = file.self();

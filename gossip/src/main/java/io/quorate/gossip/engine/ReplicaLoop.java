@@ -340,7 +340,7 @@ final class ReplicaLoop {
 
     private void fetch(Action.FetchSnapshot request) {
         log.info("[{}] fetching a checkpoint from {}", name, request.from());
-        fetch.start(links.file().addresses().get(request.from())).whenComplete((fetched, failure) -> {
+        fetch.start(links.addressOf(request.from())).whenComplete((fetched, failure) -> {
             if (failure == null) {
                 post(() -> install(request, fetched), () -> SnapshotFetch.discard(fetched.directory()));
             } else {

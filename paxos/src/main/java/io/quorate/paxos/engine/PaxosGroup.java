@@ -165,7 +165,9 @@ final class PaxosGroup implements ConsensusGroup {
         return view.flatMap(View::leader)
                 .flatMap(leader -> view.get().configuration().member(leader).or(() -> engine.network()
                         .addressOf(leader)
-                        .map(address -> new Peer(leader, address, Role.VOTER))));
+                        .map(address -> new Peer(leader, address, Role.VOTER))))
+                .map(peer -> new Peer(
+                        peer.id(), engine.node().transport().addressOf(peer.id(), peer.address()), peer.role()));
     }
 
     @Override

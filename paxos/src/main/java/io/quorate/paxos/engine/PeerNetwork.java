@@ -170,7 +170,7 @@ final class PeerNetwork {
     }
 
     Optional<String> addressOf(PeerId peer) {
-        return Optional.ofNullable(links.get(peer)).map(link -> link.address);
+        return Optional.ofNullable(links.get(peer)).map(link -> transport.addressOf(peer, link.address));
     }
 
     /** Sends a message, or loses it; the core repeats what matters. */
@@ -181,7 +181,7 @@ final class PeerNetwork {
     private void send(PeerId to, Optional<Ping> ping, List<Packet.Item> items) {
         Link link = links.get(to);
         if (link != null && ownAddress != null) {
-            String address = link.address;
+            String address = transport.addressOf(to, link.address);
             transport.send(address, PacketCodec.encode(new Packet(self, ownAddress, to, address, ping, items)));
         }
     }
@@ -215,7 +215,7 @@ final class PeerNetwork {
 
     void disconnected(String address) {
         threads.onTimer(() -> links.forEach((peer, link) -> {
-            if (link.address.equals(address)) {
+            if (transport.addressOf(peer, link.address).equals(address)) {
                 link.lastPing = null;
                 liveness.streamBroke(peer);
             }

@@ -134,7 +134,7 @@ final class MemberChanges {
         try {
             return calls.call(leader.path("address").asText(), "leader.transfer", arguments, timeout.plus(STEP));
         } catch (AdminException e) {
-            boolean leadsNow = calls.statusOf(shard, target.address())
+            boolean leadsNow = calls.statusOf(shard, target)
                     .filter(status -> status.path("leads").asBoolean())
                     .isPresent();
             if (leadsNow) {
@@ -289,7 +289,7 @@ final class MemberChanges {
 
     private void awaitRole(JoiningPeer joining, ShardId shard, Peer peer, Role role, long deadline) {
         calls.eventually(deadline, peer.id().node() + " to learn that it is " + role, () -> {
-            boolean knows = calls.statusOf(shard, peer.address())
+            boolean knows = calls.statusOf(shard, peer)
                     .filter(status -> isAtLeast(status, peer, role))
                     .isPresent();
             if (!knows) {
@@ -469,7 +469,7 @@ final class MemberChanges {
 
     private void forget(ShardId shard, ObjectNode close, Peer peer) {
         try {
-            calls.callChecked(peer.address(), "shard.close", close, STEP);
+            calls.callChecked(peer, "shard.close", close, STEP);
         } catch (AdminException e) {
             progress.accept(
                     "the data of shard " + shard + " on " + peer.id().node() + " was not deleted: " + e.getMessage());

@@ -36,6 +36,7 @@ import java.util.function.Supplier;
  * @param tls of all connections
  * @param shipping to places outside of the cluster
  * @param membership timings of the membership protocol, if the node has one
+ * @param seeds {@code host:port} of nodes of its cluster; needed only if none is at the address that this node last knew
  */
 public record NodeConfig(
         NodeId node,
@@ -50,7 +51,8 @@ public record NodeConfig(
         long diskReserveBytes,
         Optional<TlsFiles> tls,
         ShippingConfig shipping,
-        MembershipPreset membership) {
+        MembershipPreset membership,
+        List<String> seeds) {
     public NodeConfig {
         Objects.requireNonNull(node, "node");
         NodeAddress.checkAdvertised(address);
@@ -61,7 +63,41 @@ public record NodeConfig(
         Objects.requireNonNull(tls, "tls");
         Objects.requireNonNull(shipping, "shipping");
         Objects.requireNonNull(membership, "membership");
+        seeds = List.copyOf(seeds);
+        seeds.forEach(NodeAddress::parse);
         applications.create(MetadataShard.APPLICATION);
+    }
+
+    /** A node without seeds. */
+    public NodeConfig(
+            NodeId node,
+            String address,
+            String listen,
+            Path dataDirectory,
+            StateStoreFactory stores,
+            ApplicationCatalog applications,
+            RatisSettings raft,
+            Duration checkpointInterval,
+            long checkpointBytes,
+            long diskReserveBytes,
+            Optional<TlsFiles> tls,
+            ShippingConfig shipping,
+            MembershipPreset membership) {
+        this(
+                node,
+                address,
+                listen,
+                dataDirectory,
+                stores,
+                applications,
+                raft,
+                checkpointInterval,
+                checkpointBytes,
+                diskReserveBytes,
+                tls,
+                shipping,
+                membership,
+                List.of());
     }
 
     /** A node with the membership timings of a local network. */
@@ -120,6 +156,25 @@ public record NodeConfig(
                 diskReserveBytes,
                 tls,
                 ShippingConfig.NONE);
+    }
+
+    /** Returns the same settings with other seeds. The list may include this node's own address. */
+    public NodeConfig withSeeds(List<String> others) {
+        return new NodeConfig(
+                node,
+                address,
+                listen,
+                dataDirectory,
+                stores,
+                applications,
+                raft,
+                checkpointInterval,
+                checkpointBytes,
+                diskReserveBytes,
+                tls,
+                shipping,
+                membership,
+                others);
     }
 
     /**

@@ -62,7 +62,7 @@ final class PeerAdmission {
 
         /** Returns how many entries it is behind; empty if it does not say. */
         OptionalLong look(JsonNode leader) {
-            Optional<JsonNode> status = calls.statusOf(shard, peer.address())
+            Optional<JsonNode> status = calls.statusOf(shard, peer)
                     .filter(its -> its.path("appliedIndex").isIntegralNumber());
             if (status.isEmpty()) {
                 progress.accept(node() + " does not say how far it is");
@@ -171,14 +171,11 @@ final class PeerAdmission {
                             + " now; take the earlier one out first with 'quorate peers remove'");
         }
         if (!member.address().equals(peer.address())) {
-            // Ratis keeps the address of an id, and takes a configuration of the same ids for the same configuration
             throw new AdminException(
                     "MOVED",
                     "node " + peer.id().node() + " is a member of shard " + shard + " at "
                             + member.address() + ", where the others look for it, and is at " + peer.address()
-                            + " now; give it its former address, or take it out with 'quorate peers remove " + shard
-                            + " "
-                            + peer.id().node() + "' and add it again with an empty data directory, as another peer");
+                            + " now; repeat this when 'quorate status' shows that they have found it");
         }
         if (member.role().holdsData() != peer.role().holdsData()) {
             NodeId node = peer.id().node();

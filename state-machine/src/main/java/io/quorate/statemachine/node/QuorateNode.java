@@ -16,6 +16,7 @@ import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.ModuleHost;
 import io.quorate.statemachine.node.ops.NodeOperations;
 import io.quorate.statemachine.node.ops.PreloadOperations;
+import io.quorate.statemachine.node.watch.AddressRecords;
 import io.quorate.statemachine.node.watch.CertificateWatch;
 import io.quorate.statemachine.node.watch.ChunkHosts;
 import io.quorate.statemachine.node.watch.MembershipWatch;
@@ -40,6 +41,7 @@ import io.quorate.statemachine.stripe.GrpcChunkNodes;
 import io.quorate.statemachine.stripe.StripeKeeper;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
 import io.quorate.wal.membership.MembershipService;
 import io.quorate.wal.stripe.chunk.NodeChunks;
 import io.quorate.wal.stripe.store.GroupSweep;
@@ -81,6 +83,7 @@ public final class QuorateNode implements AutoCloseable {
     private final ModuleHost modules;
     private final AdminClient nodes;
     private final ShardReconciler reconciler;
+    private final AddressRecords addressRecords = new AddressRecords();
     private final StandingWatch standing;
     private final MembershipWatch members;
     private final StandbyShippers shippers;
@@ -169,7 +172,7 @@ public final class QuorateNode implements AutoCloseable {
      * @throws IOException if a shard's directory is damaged or the port is taken; says which
      */
     public QuorateNode(NodeConfig config) throws IOException {
-        this(config, RatisShardHost::new);
+        this(config, opening(config));
     }
 
     QuorateNode(NodeConfig config, HostOpening opening) throws IOException {
@@ -184,7 +187,9 @@ public final class QuorateNode implements AutoCloseable {
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
         this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
         this.chunkNodes = new GrpcChunkNodes(
-                () -> identity().cluster().orElseThrow(), new ChunkHosts(config.address(), config.tls()), config.tls());
+                () -> identity().cluster().orElseThrow(),
+                new ChunkHosts(config.address(), config.tls(), this::addressOf),
+                config.tls());
         this.keeper = new StripeKeeper(chunkNodes, this::shards, this::sweepChunks);
         this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom());
         this.operations = new NodeOperations(
@@ -224,11 +229,15 @@ public final class QuorateNode implements AutoCloseable {
         RocksDbStateStoreFactory stores = RocksDbStateStoreFactory.lan();
         try {
             NodeConfig config = NodeConfig.lan(new NodeId(name), address, dataDirectory, stores, applications);
-            return new QuorateNode(config, RatisShardHost::new, stores::close);
+            return new QuorateNode(config, opening(config), stores::close);
         } catch (IOException | RuntimeException e) {
             stores.close();
             throw e;
         }
+    }
+
+    private static HostOpening opening(NodeConfig config) {
+        return (hosting, services) -> new RatisShardHost(hosting, services, config.address(), config.seeds());
     }
 
     private synchronized void open() throws IOException {
@@ -373,6 +382,7 @@ public final class QuorateNode implements AutoCloseable {
 
     private void reconcile() {
         try {
+            host().map(RatisShardHost::shards).ifPresent(addressRecords::poll);
             host().flatMap(shards -> shards.find(MetadataShard.ID))
                     .filter(shard -> shard.status().leads())
                     .ifPresent(shard -> reconciler.reconcile(new MetadataShard(shard)));
@@ -401,6 +411,11 @@ public final class QuorateNode implements AutoCloseable {
 
     private static ShipService standbysOf(RatisShardHost shards) {
         return new ShipService(shards, shards.preloads()::take);
+    }
+
+    private String addressOf(PeerId peer, String recorded) {
+        return host().map(served -> served.shards().addresses().addressOf(peer, recorded))
+                .orElse(recorded);
     }
 
     private Collection<HostedShard> shards() {

@@ -55,7 +55,7 @@ final class RosterChanges {
     private JsonNode configure(Peer peer, ReplicaRoster roster) {
         ObjectNode arguments = arguments().put("peer", peer.id().toString());
         arguments.set("roster", RosterJson.write(roster));
-        return calls.call(peer.address(), AdminProtocol.ROSTER_PUT, arguments, STEP);
+        return calls.call(peer, AdminProtocol.ROSTER_PUT, arguments, STEP);
     }
 
     /** Tells all that answer, and waits until at least one has the roster on its disk. */
@@ -129,7 +129,7 @@ final class RosterChanges {
                 throw e;
             }
             progress.accept(peer.id().node() + " still has the replica that was removed earlier; deleting it");
-            calls.call(peer.address(), "shard.close", DescriptorJson.write(shard), STEP);
+            calls.call(peer, "shard.close", DescriptorJson.write(shard), STEP);
             open(peer, roster);
         }
         announce(roster, roster.peers());
@@ -144,7 +144,7 @@ final class RosterChanges {
                         shard.withPeers(roster.peers()), roster.joined().get(peer) == 0)
                 .put("peer", peer.id().toString());
         calls.eventually(deadline, "node " + peer.id().node() + " at " + peer.address(), () -> {
-            calls.call(peer.address(), "shard.open", opening, ClusterCalls.remaining(deadline));
+            calls.call(peer, "shard.open", opening, ClusterCalls.remaining(deadline));
             return configure(peer, roster);
         });
     }
@@ -154,7 +154,7 @@ final class RosterChanges {
         long[] deadline = {calls.deadline()};
         long[] seen = {0};
         Attempts.eventually(() -> deadline[0], peer.id().node() + " to catch up", () -> {
-            JsonNode status = calls.statusOf(shard.shard(), peer.address()).orElseGet(ClusterCalls::none);
+            JsonNode status = calls.statusOf(shard.shard(), peer).orElseGet(ClusterCalls::none);
             if (ClusterCalls.members(status).contains(peer)) {
                 return status;
             }
@@ -182,7 +182,7 @@ final class RosterChanges {
         announce(after, after.peers());
         try {
             ObjectNode close = DescriptorJson.write(shard);
-            calls.callChecked(before.on(node).orElse(known).address(), "shard.close", close, STEP);
+            calls.callChecked(before.on(node).orElse(known), "shard.close", close, STEP);
         } catch (AdminException e) {
             progress.accept(
                     "the data of shard " + shard.shard() + " on " + node + " was not deleted: " + e.getMessage());
@@ -195,14 +195,14 @@ final class RosterChanges {
         Duration timeout = ClusterCalls.ofOneCall(ClusterCalls.remaining(deadline));
         ObjectNode arguments =
                 arguments().put("peer", leaving.id().toString()).put("timeoutMillis", Math.max(1, timeout.toMillis()));
-        boolean serves = calls.statusOf(shard.shard(), leaving.address())
+        boolean serves = calls.statusOf(shard.shard(), leaving)
                 .filter(status ->
                         status.path("self").asText().equals(leaving.id().toString()))
                 .filter(status -> ClusterCalls.members(status).contains(leaving))
                 .isPresent();
         if (serves) {
             configure(leaving, roster);
-            calls.call(leaving.address(), AdminProtocol.HAND_OVER, arguments, timeout.plus(STEP));
+            calls.call(leaving, AdminProtocol.HAND_OVER, arguments, timeout.plus(STEP));
         } else {
             progress.accept(leaving.id() + " does not serve the shard; writes that no other replica has are lost");
         }

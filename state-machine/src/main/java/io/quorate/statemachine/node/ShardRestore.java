@@ -199,7 +199,7 @@ public final class ShardRestore {
         return calls.eventually(
                 deadline,
                 "'" + operation + "' on node " + member.id().node(),
-                () -> calls.call(member.address(), operation, arguments, ClusterCalls.remaining(deadline)));
+                () -> calls.call(member, operation, arguments, ClusterCalls.remaining(deadline)));
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.compat.RatisGlobals;
 import io.quorate.statemachine.raft.compat.RatisRoles;
 import io.quorate.statemachine.raft.group.LocalCalls;
+import io.quorate.statemachine.raft.group.RaftRecipientCheck;
 import io.quorate.statemachine.raft.group.RatisConnections;
 import io.quorate.statemachine.raft.group.RatisNode;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatReceiver;
@@ -65,6 +67,10 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private final RatisGroups groups = new RatisGroups(this::server, calls);
     private final OtherNodes nodes;
     private final RatisNode node;
+    private final RatisDialer dialer;
+
+    /** The revision of the address book at the last tick. */
+    private long addressRevision;
 
     /** Null until {@link #listen} has built it. */
     private volatile RaftServer server;
@@ -73,6 +79,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.config = config;
         this.services = services;
         this.host = host;
+        this.dialer = new RatisDialer(host.addresses());
         RatisSettings settings = config.raft();
         this.directory = new RaftDirectory(host.directory(), settings.appenderBytes());
         this.nodes = new OtherNodes(config, host.peers(), connections, this, host.executors());
@@ -81,6 +88,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 sync,
                 calls,
                 host.peers(),
+                host.addresses(),
                 host.executors(),
                 nodes,
                 settings.sendDelay(),
@@ -107,8 +115,10 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     public void listen(List<ServerServiceDefinition> own) throws IOException {
         Parameters parameters = GrpcWiring.parameters(config.tls(), services.get(), own, new RatisRoles(this::server));
         sync.install(parameters);
+        new RaftRecipientCheck(config.self()).install(parameters);
         nodes.share(parameters);
         server = build(parameters);
+        dialer.install(server);
         try {
             server.start();
         } catch (ExitUtils.ExitException e) {
@@ -162,6 +172,18 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private void tick() {
         long now = System.nanoTime();
         all().forEach(group -> group.tick(now));
+        followMoves();
+    }
+
+    private void followMoves() {
+        dialer.forEachMoved(peer -> host.executors().workers().execute(() -> connections.renew(peer)));
+        long revision = host.addresses().revision();
+        if (revision != addressRevision) {
+            addressRevision = revision;
+            all().flatMap(group -> group.leader().stream())
+                    .filter(leader -> !leader.id().equals(config.self()))
+                    .forEach(leader -> nodes.watch(leader.address()));
+        }
     }
 
     @Override

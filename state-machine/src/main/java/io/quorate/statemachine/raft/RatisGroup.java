@@ -94,7 +94,7 @@ final class RatisGroup implements ConsensusGroup {
         this.node = node;
         this.id = RaftGroupId.valueOf(group);
         this.machine = new Machine(driver, node.sync());
-        this.view = new RaftView(node.server(), id, () -> machine.durability()
+        this.view = new RaftView(node.server(), id, node.addresses(), () -> machine.durability()
                 .map(log -> log.log().truncations())
                 .orElse(-1L));
         Senders senders = new Senders(node.sendDelay(), new UnreadableLog(view, () -> host.checkpoint(group)));

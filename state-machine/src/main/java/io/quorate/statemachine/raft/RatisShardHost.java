@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.apply.KeptLog;
 import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.health.HaltedEntry;
@@ -15,6 +16,7 @@ import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +40,31 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      */
     public RatisShardHost(HostConfig config, Function<RatisShardHost, GrpcServices.Customizer> services)
             throws IOException {
-        this.host = new ShardHost(settings(config), new RatisProvider(config, () -> services.apply(this)));
+        this(config, services, Optional.empty());
+    }
+
+    /**
+     * The same for a host that may change its address between starts, and follows other such hosts when they do.
+     *
+     * @param advertised {@code host:port} at which the others reach this host
+     * @param seeds where to look for the others, besides their last known addresses
+     * @throws IOException as the other constructor does
+     */
+    public RatisShardHost(
+            HostConfig config,
+            Function<RatisShardHost, GrpcServices.Customizer> services,
+            String advertised,
+            List<String> seeds)
+            throws IOException {
+        this(config, services, Optional.of(new AddressExchange.Settings(advertised, seeds)));
+    }
+
+    private RatisShardHost(
+            HostConfig config,
+            Function<RatisShardHost, GrpcServices.Customizer> services,
+            Optional<AddressExchange.Settings> exchange)
+            throws IOException {
+        this.host = new ShardHost(settings(config, exchange), new RatisProvider(config, () -> services.apply(this)));
         this.preloads = new Preloads(host.preloads());
         try {
             host.start();
@@ -57,7 +83,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         }
     }
 
-    private static HostSettings settings(HostConfig config) {
+    private static HostSettings settings(HostConfig config, Optional<AddressExchange.Settings> exchange) {
         RatisSettings raft = config.raft();
         return new HostSettings(
                 config.cluster(),
@@ -75,7 +101,8 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 raft.electionTimeoutMin(),
                 Duration.ofMillis(raft.tickMillis()),
                 () -> new KeptLog(raft.keptEntries(), raft.keptBytes()),
-                address -> GrpcWiring.connect(address, config.tls()));
+                address -> GrpcWiring.connect(address, config.tls()),
+                exchange);
     }
 
     /** The host that this facade wraps, for the node's own operations; not stable. */

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard;
 
+import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.batch.WriteLimits;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.peer.PeerCalls;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 public record NodeContext(
         PeerId self,
         PeerCalls peers,
+        AddressBook addresses,
         NodeExecutors executors,
         DiskGuard disk,
         ChunkNodes chunks,

@@ -4,6 +4,7 @@ import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.transport.EngineMethods.Frame;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.Deadline;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -86,7 +88,12 @@ public final class EngineTransport implements AutoCloseable {
 
     /** Returns the transport of one engine, the same for the same name. Until this call, the engine's peers are refused. */
     public PeerTransport forEngine(String name) {
-        return engines.computeIfAbsent(name, Endpoint::new);
+        return forEngine(name, (peer, recorded) -> recorded);
+    }
+
+    /** The same with a source for {@link PeerTransport#addressOf}. */
+    public PeerTransport forEngine(String name, BiFunction<PeerId, String, String> addresses) {
+        return engines.computeIfAbsent(name, unknown -> new Endpoint(name, addresses));
     }
 
     private ServerCall.Listener<Frame> accept(ServerCall<Frame, Bytes> call, Metadata headers) {
@@ -160,14 +167,21 @@ public final class EngineTransport implements AutoCloseable {
 
     private final class Endpoint implements PeerTransport {
         private final String name;
+        private final BiFunction<PeerId, String, String> addresses;
         private final Map<String, OutboundStream> streams = new ConcurrentHashMap<>();
         /** The last failure of each stream, so that the log has no line for each attempt. */
         private final Map<String, Status.Code> failures = new ConcurrentHashMap<>();
 
         private volatile Receiver receiver = NOT_SERVING;
 
-        private Endpoint(String name) {
+        private Endpoint(String name, BiFunction<PeerId, String, String> addresses) {
             this.name = name;
+            this.addresses = addresses;
+        }
+
+        @Override
+        public String addressOf(PeerId peer, String recorded) {
+            return addresses.apply(peer, recorded);
         }
 
         @Override

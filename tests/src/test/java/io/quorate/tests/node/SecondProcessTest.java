@@ -100,15 +100,33 @@ class SecondProcessTest {
     }
 
     @Test
-    void aCopyThatRanAloneTakesNoPartAnyMoreOnceTheOriginalIsBack() throws IOException {
+    void anImageThatTookPartAtAnotherAddressIsThePeerAndTheOriginalIsRefused() throws IOException {
         nodes.stop("n3");
         Nodes.image(directory.resolve("n3"), directory.resolve("copy"));
+        String moved = nodes.startCopy("copy", "n3");
+        Awaitility.await("the move is known").atMost(Nodes.PATIENCE).until(() -> shard("n1").status().peers().stream()
+                .anyMatch(peer -> peer.address().equals(moved)));
+        nodes.stop("n2");
+        append("with the image's vote");
+
+        assertThatThrownBy(() -> nodes.start("n3")).isInstanceOf(DataDirectoryException.class);
+        assertThat(shard("copy").status().health()).isEmpty();
+        nodes.stop("copy");
+        assertThatThrownBy(() -> nodes.start("n3"))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("has moved to " + moved);
+    }
+
+    @Test
+    void anImageThatNoNodeHasHeardOfStopsOnceTheOriginalIsBack() throws IOException {
+        for (String node : List.of("n1", "n2", "n3")) {
+            nodes.stop(node);
+        }
+        Nodes.image(directory.resolve("n3"), directory.resolve("copy"));
         nodes.startCopy("copy", "n3");
-        assertThat(shard("copy").status().health())
-                .as("nobody else is that peer")
-                .isEmpty();
 
         nodes.start("n3");
+        nodes.start("n1");
 
         Awaitility.await("the copy has noticed").atMost(Nodes.PATIENCE).untilAsserted(() -> assertThat(
                         shard("copy").status().health().orElse(""))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
@@ -14,7 +15,6 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -125,32 +125,29 @@ class WrongIdentityTest {
         nodes.stop("n2");
         Nodes.image(directory.resolve("a/n2"), directory.resolve("b/n2"));
         nodes.start("n2");
-        nodes.stop("n1"); // or it may tell the copy at its start already, as in SecondProcessTest
-        String address = others.start("n2");
-        nodes.start("n1");
-        assertThat(others.node("n2").identity().peer()).isEqualTo(second);
-        Awaitility.await("the copy knows")
-                .atMost(Nodes.PATIENCE)
-                .until(() -> others.node("n2").host().isEmpty());
-        assertThat(others.node("n2").dismissal().orElseThrow())
-                .contains("two processes are " + second, address, nodes.address("n2"), "is the data directory a copy?");
+        nodes.stop("n1"); // only the image's own address book says where the original is
+
+        assertThatThrownBy(() -> others.start("n2"))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContainingAll("another process runs as peer " + second, nodes.address("n2"));
         assertThat(nodes.node("n2").dismissal()).isEmpty();
     }
 
     @Test
-    void aMemberThatMovedToAnotherAddressIsNotSaidToBeThere() throws IOException {
+    void anObserverThatMovedToAnotherAddressIsGivenAVoteThere() throws IOException {
         String before = nodes.address("n2");
         admin.addPeer(SHARD, before, false);
         nodes.stop("n2");
         Files.createDirectories(directory.resolve("b"));
         Files.move(directory.resolve("a/n2"), directory.resolve("b/n2"));
         String after = others.start("n2");
-        assertRefused("MOVED", () -> admin.addPeer(SHARD, after, false), before, after, "'quorate peers remove s1 n2'");
-        others.stop("n2");
-        DurableFiles.deleteTree(directory.resolve("b/n2"));
-        others.start("n2");
-        admin.removePeer(SHARD, new NodeId("n2"));
-        admin.addPeer(SHARD, after, false);
+        Awaitility.await("the move is known").atMost(Nodes.PATIENCE).until(() -> admin.leader(SHARD)
+                .path("peers")
+                .findValuesAsText("address")
+                .contains(after));
+        admin.addPeer(SHARD, after, true);
+
+        assertThat(admin.leader(SHARD).path("peers").findValuesAsText("role")).containsExactly("VOTER", "VOTER");
         assertThat(admin.leader(SHARD).path("peers").findValuesAsText("address"))
                 .contains(after)
                 .doesNotContain(before);

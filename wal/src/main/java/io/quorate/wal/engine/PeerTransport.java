@@ -1,5 +1,6 @@
 package io.quorate.wal.engine;
 
+import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,11 @@ public interface PeerTransport {
 
         /** The stream to an address broke, so messages may have been lost. Often the other process has ended. */
         default void disconnected(String address) {}
+    }
+
+    /** Returns where a peer is now. An engine asks before each use of a recorded address, and drops messages for other peers. */
+    default String addressOf(PeerId peer, String recorded) {
+        return recorded;
     }
 
     /** Sets the receiver. Messages that arrive earlier are dropped. */

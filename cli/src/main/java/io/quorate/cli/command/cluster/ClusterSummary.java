@@ -127,7 +127,10 @@ record ClusterSummary(
 
         ClusterSummary judge() {
             look.registered().ifPresent(nodes -> nodes.forEach(node -> name(node, "peer")));
-            known.addAll(names.values());
+            // By name, because a node that has moved may share its address with the record of one that is down.
+            look.registered()
+                    .ifPresent(nodes -> nodes.forEach(node ->
+                            known.add(ShardCondition.nodeOf(node.path("peer").asText()))));
             look.shards()
                     .ifPresent(shards -> shards.forEach(record ->
                             records.put(record.path("descriptor").path("shard").asText(), record)));
@@ -238,6 +241,7 @@ record ClusterSummary(
                 problems.add(names(silent) + (silent.size() == 1 ? " does not answer" : " do not answer"));
             }
             problems.addAll(astray);
+            UnnoticedMoves.in(look.nodes()).ifPresent(problems::add);
             Map<String, List<String>> reasons = new TreeMap<>();
             for (ShardCondition shard : shards) {
                 String reason = stopped.contains(shard) ? shard.stoppedBy().orElseThrow() : "being created";

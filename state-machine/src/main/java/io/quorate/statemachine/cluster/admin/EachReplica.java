@@ -26,8 +26,7 @@ public record EachReplica(ClusterCalls calls, ShardId shard, Duration patience) 
 
     private JsonNode ask(String operation, Peer peer) {
         try {
-            return calls.callChecked(
-                    peer.address(), operation, ClusterCalls.none().put("shard", shard.value()), patience);
+            return calls.callChecked(peer, operation, ClusterCalls.none().put("shard", shard.value()), patience);
         } catch (AdminException e) {
             return ClusterCalls.none().put("error", e.getMessage());
         }

@@ -70,10 +70,7 @@ public final class EngineChecks {
                     deadline,
                     node,
                     () -> calls.call(
-                            member.address(),
-                            AdminProtocol.ENGINE_CHECK,
-                            DescriptorJson.write(shard),
-                            ClusterCalls.STEP));
+                            member, AdminProtocol.ENGINE_CHECK, DescriptorJson.write(shard), ClusterCalls.STEP));
         } catch (AdminException e) {
             if (e.error().equals(UNKNOWN_OPERATION)) {
                 throw tooOld(node, shard, e);

@@ -102,7 +102,7 @@ public final class EntrySkipping {
             ObjectNode arguments =
                     ClusterCalls.none().put("group", shard.groupId().toString());
             try {
-                JsonNode parked = calls.call(peer.address(), "entry.look", arguments, STEP);
+                JsonNode parked = calls.call(peer, "entry.look", arguments, STEP);
                 if (isParkedByApplication(parked, lsn)) {
                     return;
                 }
@@ -252,7 +252,7 @@ public final class EntrySkipping {
         JsonNode held = calls.eventually(
                 Math.min(deadline, System.nanoTime() + ASKED_FOR.toNanos()),
                 "hold of entry " + record.lsn() + " on " + peer.id().node(),
-                () -> calls.call(peer.address(), "entry.hold", record.call(peer.id()), STEP));
+                () -> calls.call(peer, "entry.hold", record.call(peer.id()), STEP));
         progress.accept(peer.id().node() + " holds entry " + record.lsn());
         return held;
     }
@@ -306,7 +306,7 @@ public final class EntrySkipping {
                 continue;
             }
             calls.eventually(deadline, peer.id().node() + " behind entry " + record.lsn(), () -> {
-                long applied = calls.statusOf(shard, peer.address())
+                long applied = calls.statusOf(shard, peer)
                         .map(status -> status.path("appliedLsn").asLong())
                         .orElse(-1L);
                 if (applied < record.lsn().value()) {
@@ -315,7 +315,7 @@ public final class EntrySkipping {
                 }
                 return ClusterCalls.none();
             });
-            calls.call(peer.address(), "checkpoint", ClusterCalls.none().put("shard", shard.value()), STEP);
+            calls.call(peer, "checkpoint", ClusterCalls.none().put("shard", shard.value()), STEP);
             progress.accept(peer.id().node() + " goes on behind entry " + record.lsn());
         }
     }
@@ -335,7 +335,7 @@ public final class EntrySkipping {
                                 + " is not decided yet; finish it first with 'quorate shards skip'");
             }
             if (record.state() == SkipRecord.State.DECIDED) {
-                calls.call(member.address(), "entry.settle", record.call(member.id()), STEP);
+                calls.call(member, "entry.settle", record.call(member.id()), STEP);
                 told.add(record.lsn());
             }
         }

@@ -38,7 +38,7 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
         return new RemainingVoters(
                 shard,
                 staying.stream()
-                        .map(peer -> voter(peer, calls.statusOf(shard, peer.address()), committed))
+                        .map(peer -> voter(peer, calls.statusOf(shard, peer), committed))
                         .toList());
     }
 

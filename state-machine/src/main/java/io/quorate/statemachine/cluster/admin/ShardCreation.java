@@ -66,7 +66,7 @@ public final class ShardCreation {
         for (Peer peer : exists ? List.<Peer>of() : shard.peers()) {
             calls.eventually(
                     deadline, "shard " + shard.shard() + " on " + peer.id().node(), () -> calls.statusOf(
-                                    shard.shard(), peer.address())
+                                    shard.shard(), peer)
                             .filter(ClusterCalls::knowsMembers)
                             .orElseThrow(() -> new AdminException(
                                     "BEHIND", "node " + peer.id().node() + " has not opened shard " + shard.shard())));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
@@ -70,7 +71,11 @@ public final class VersionRaise {
     private Optional<String> objection(JsonNode node, int level) {
         NodeRecord record = NodeRecord.read(node);
         try {
-            JsonNode hello = calls.call(record.address(), "hello", ClusterCalls.none(), ClusterCalls.STEP);
+            JsonNode hello = calls.call(
+                    record.address(),
+                    "hello",
+                    AdminRecipient.name(record.node(), ClusterCalls.none()),
+                    ClusterCalls.STEP);
             VersionRange levels = DescriptorJson.readRange(hello.path("featureLevels"));
             return levels.contains(level)
                     ? Optional.empty()

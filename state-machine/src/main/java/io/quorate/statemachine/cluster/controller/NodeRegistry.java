@@ -55,7 +55,12 @@ public final class NodeRegistry {
         Optional<ObjectNode> before = Optional.ofNullable(all.get(peer.node()));
         Optional<NodeRecord> known = before.map(NodeRecord::read);
         known.ifPresent(record -> record.checkNotRemoved(peer));
-        checkAddressFree(all.values(), peer, address);
+        // A node that has moved may share its address with the record of one that is still down.
+        if (known.filter(
+                        record -> record.peer().equals(peer) && record.address().equals(address))
+                .isEmpty()) {
+            checkAddressFree(all.values(), peer, address);
+        }
         known.filter(NodeRecord::isRegistered).ifPresent(record -> checkNotTakenOver(record, peer, address));
         ObjectNode update = known.map(record -> record.registered(peer, address))
                 .orElseGet(() -> NodeRecord.of(peer, address))

@@ -7,11 +7,13 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.quorum.VoterSets;
 import java.time.Duration;
@@ -48,7 +50,7 @@ public final class ShardReconciler {
     private final SkipReconciler skips;
     private final Complaints complaints = new Complaints();
     /** Nodes that did not answer in this pass: each costs its timeout once, not once for every shard. */
-    private final Map<String, AdminException> silent = new ConcurrentHashMap<>();
+    private final Map<PeerId, AdminException> silent = new ConcurrentHashMap<>();
 
     /** The LSN of the metadata at which a pass last found every shard complete. Reading all records costs too much to repeat it. */
     private volatile long completeAt = -1;
@@ -140,7 +142,7 @@ public final class ShardReconciler {
     private void beginLeading(ShardRecord record) {
         Peer first = record.descriptor().peers().get(0);
         try {
-            call(first.address(), "shard.lead", DescriptorJson.write(record.descriptor()));
+            call(first, "shard.lead", DescriptorJson.write(record.descriptor()));
         } catch (AdminException e) {
             log.info(
                     "shard {} is led by whoever campaigns first: {}",
@@ -183,22 +185,23 @@ public final class ShardReconciler {
     private JsonNode statusOf(ShardRecord record, Peer peer) {
         String shard = record.descriptor().shard().value();
         try {
-            return call(peer.address(), "status", DescriptorJson.object().put("shard", shard));
+            return call(peer, "status", DescriptorJson.object().put("shard", shard));
         } catch (AdminException unreachable) {
             return DescriptorJson.object(); // said when it is asked to remove the shard
         }
     }
 
-    private JsonNode call(String address, String operation, ObjectNode arguments) {
-        AdminException before = silent.get(address);
+    private JsonNode call(Peer peer, String operation, ObjectNode arguments) {
+        AdminException before = silent.get(peer.id());
         if (before != null) {
             throw before;
         }
         try {
-            return nodes.call(address, operation, arguments, STEP_TIMEOUT);
+            return nodes.call(
+                    peer.address(), operation, AdminRecipient.name(peer.id().node(), arguments), STEP_TIMEOUT);
         } catch (AdminException e) {
             if (e.error().equals(AdminClient.NO_ANSWER) || e.error().equals(AdminClient.UNREACHABLE)) {
-                silent.put(address, e);
+                silent.put(peer.id(), e);
             }
             throw e;
         }
@@ -221,7 +224,7 @@ public final class ShardReconciler {
     private boolean step(ShardRecord record, Peer peer) {
         try {
             if (record.state() == ShardRecord.State.REMOVING) {
-                call(peer.address(), "shard.close", DescriptorJson.write(record.descriptor()));
+                call(peer, "shard.close", DescriptorJson.write(record.descriptor()));
             } else {
                 // once a majority has founded it, its members may be others by now: who comes late joins
                 // A late founder of a gossip shard learns of newer members from the other replicas.
@@ -230,7 +233,7 @@ public final class ShardReconciler {
                 ObjectNode arguments = DescriptorJson.opening(record.descriptor(), found)
                         .put("peer", peer.id().toString());
                 record.firstState().ifPresent(state -> arguments.put(ShardRecord.FIRST_STATE, state));
-                call(peer.address(), "shard.open", arguments);
+                call(peer, "shard.open", arguments);
                 return found || hasHeardOfALeader(record, peer);
             }
             return true;

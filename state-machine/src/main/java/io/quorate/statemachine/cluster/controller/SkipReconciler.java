@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
@@ -152,7 +153,11 @@ final class SkipReconciler {
     /** Empty if the peer does not know yet. */
     private Optional<JsonNode> settle(SkipRecord record, Peer peer) {
         try {
-            return Optional.of(nodes.call(peer.address(), "entry.settle", record.call(peer.id()), STEP_TIMEOUT));
+            return Optional.of(nodes.call(
+                    peer.address(),
+                    "entry.settle",
+                    AdminRecipient.name(peer.id().node(), record.call(peer.id())),
+                    STEP_TIMEOUT));
         } catch (AdminException e) {
             if (e.error().equals(AdminProtocol.DIVERGED)) {
                 log.error(

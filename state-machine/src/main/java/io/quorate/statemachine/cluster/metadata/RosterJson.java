@@ -13,11 +13,13 @@ public final class RosterJson {
     /** An optional field: the node whose place the replica that this version added is taking. */
     public static final String REPLACES = "replaces";
 
+    public static final String PREFIX = "roster/";
+
     private RosterJson() {}
 
     /** Returns the key of a shard's roster in the metadata. It is absent until the first change. */
     public static String key(ShardDescriptor shard) {
-        return "roster/" + shard.groupId();
+        return PREFIX + shard.groupId();
     }
 
     public static ObjectNode write(ReplicaRoster roster) {

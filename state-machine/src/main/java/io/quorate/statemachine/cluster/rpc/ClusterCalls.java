@@ -110,6 +110,17 @@ public final class ClusterCalls implements AutoCloseable {
         }
     }
 
+    /** Calls a member's node. If another node has its address, the call fails as {@code UNREACHABLE}. */
+    public JsonNode call(Peer peer, String operation, ObjectNode arguments, Duration timeout) {
+        return call(peer.address(), operation, AdminRecipient.name(peer.id().node(), arguments), timeout);
+    }
+
+    /** The same for a member that no walk has just found. */
+    public JsonNode callChecked(Peer peer, String operation, ObjectNode arguments, Duration timeout) {
+        return callChecked(
+                peer.address(), operation, AdminRecipient.name(peer.id().node(), arguments), timeout);
+    }
+
     /** Calls a node that no walk has just found. It is greeted first, because older nodes do not check a call's cluster. */
     public JsonNode callChecked(String address, String operation, ObjectNode arguments, Duration timeout) {
         if (binding.cluster().isEmpty()) {
@@ -411,6 +422,15 @@ public final class ClusterCalls implements AutoCloseable {
     public Optional<JsonNode> statusOf(ShardId shard, String address) {
         try {
             return replica(call(address, "status", none().put("shard", shard.value()), STEP), shard);
+        } catch (AdminException unreachable) {
+            return Optional.empty();
+        }
+    }
+
+    /** The same on a member's node; also empty if another node has its address. */
+    public Optional<JsonNode> statusOf(ShardId shard, Peer peer) {
+        try {
+            return replica(call(peer, "status", none().put("shard", shard.value()), STEP), shard);
         } catch (AdminException unreachable) {
             return Optional.empty();
         }

@@ -84,8 +84,7 @@ public final class ArchiveChecks {
     private static void askFollower(ClusterCalls calls, Peer peer, String place, List<String> warnings) {
         String node = "node " + peer.id().node();
         try {
-            JsonNode answer =
-                    calls.call(peer.address(), AdminProtocol.ARCHIVE_CHECK, arguments(place), FOLLOWER_TIMEOUT);
+            JsonNode answer = calls.call(peer, AdminProtocol.ARCHIVE_CHECK, arguments(place), FOLLOWER_TIMEOUT);
             if (answer.has("problem")) {
                 warnings.add(node + " cannot write to " + place + ", so nothing is archived while it leads: "
                         + answer.path("problem").asText());

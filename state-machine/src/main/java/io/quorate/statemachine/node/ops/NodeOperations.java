@@ -18,6 +18,7 @@ import io.quorate.statemachine.cluster.metadata.RosterJson;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.AdminBinding;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.host.HostedShard;
@@ -192,6 +193,7 @@ public final class NodeOperations implements AdminHandler {
             if (!AdminProtocol.FOR_ANY_CLUSTER.contains(operation)) {
                 AdminBinding.clusterIn(arguments).ifPresent(this::checkCluster);
             }
+            AdminRecipient.check(arguments, node.identity().node(), node.address());
             if (change != null) {
                 String caller = principal.orElse("anonymous");
                 audit.info("[{}] {} {} by {}", node.identity().node(), operation, audited(arguments), caller);
@@ -344,7 +346,7 @@ public final class NodeOperations implements AdminHandler {
         List<String> wanted = List.of(arguments.path("shard").asText(), MetadataShard.ID.value());
         Set<String> others = new TreeSet<>();
         for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
-            ShardDescriptor descriptor = shard.descriptor();
+            ShardDescriptor descriptor = located(shard.descriptor());
             if (all || wanted.contains(descriptor.shard().value())) {
                 ObjectNode replica =
                         DescriptorJson.write(descriptor, shard.status()).put(ExpectedMembers.SUPPORTED, true);
@@ -365,6 +367,12 @@ public final class NodeOperations implements AdminHandler {
             others.forEach(answer.putArray("others")::add);
         }
         return answer;
+    }
+
+    private ShardDescriptor located(ShardDescriptor shard) {
+        return node.host()
+                .map(host -> shard.withPeers(host.addresses().locate(shard.peers())))
+                .orElse(shard);
     }
 
     private JsonNode digest(JsonNode arguments) {
@@ -447,6 +455,7 @@ public final class NodeOperations implements AdminHandler {
 
     /** A descriptor: a later life of the shard stays. */
     private JsonNode closeShard(JsonNode arguments) {
+        AdminRecipient.checkUnambiguous(arguments, shards().addresses().nodesAt(node.address()));
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
         ShardId shard = descriptor.shard();
         if (arguments.has(AdminProtocol.ABSENT_AT)) {

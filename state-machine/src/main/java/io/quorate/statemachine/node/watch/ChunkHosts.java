@@ -8,13 +8,16 @@ import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.stripe.ChunkHost;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,14 +33,19 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
 
     private final String self;
     private final Optional<TlsFiles> tls;
-    private volatile Map<NodeId, ChunkHost> known = Map.of();
+    private final BiFunction<PeerId, String, String> addresses;
+    private volatile List<NodeRecord> known = List.of();
     /** Guarded by this. */
     private CompletableFuture<Void> asking = CompletableFuture.completedFuture(null);
 
     private long askedNanos = System.nanoTime() - VALID_NANOS;
 
-    /** @param self address of this node, which knows others */
-    public ChunkHosts(String self, Optional<TlsFiles> tls) {
+    /**
+     * @param self address of this node, which knows others
+     * @param addresses turns a peer's recorded address into its current one
+     */
+    public ChunkHosts(String self, Optional<TlsFiles> tls, BiFunction<PeerId, String, String> addresses) {
+        this.addresses = addresses;
         this.self = self;
         this.tls = tls;
     }
@@ -56,25 +64,42 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
         if (known.isEmpty()) {
             now.join();
         }
-        return known;
+        return hosts(known, addresses);
     }
 
     private void ask() {
         try (ClusterCalls calls =
                 new ClusterCalls(List.of(self), tls, PATIENCE, PATIENCE, line -> log.debug("{}", line))) {
-            known = ask(calls);
+            known = records(calls);
         } catch (AdminException e) {
-            log.info("cannot see which nodes there are for chunks, knows {}: {}", known.keySet(), e.getMessage());
+            log.info(
+                    "cannot see which nodes there are for chunks, knows {}: {}",
+                    hosts(known, addresses).keySet(),
+                    e.getMessage());
         }
     }
 
     /** All nodes that are registered. */
     public static Map<NodeId, ChunkHost> ask(ClusterCalls calls) {
-        Map<NodeId, ChunkHost> hosts = new TreeMap<>();
+        return hosts(records(calls), (peer, recorded) -> recorded);
+    }
+
+    private static List<NodeRecord> records(ClusterCalls calls) {
+        List<NodeRecord> records = new ArrayList<>();
         for (JsonNode node : calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), calls.deadline())
                 .path("nodes")) {
-            NodeRecord record = NodeRecord.read(node);
-            hosts.put(record.node(), new ChunkHost(record.address(), record.zone(), record.chunks()));
+            records.add(NodeRecord.read(node));
+        }
+        return records;
+    }
+
+    private static Map<NodeId, ChunkHost> hosts(
+            List<NodeRecord> records, BiFunction<PeerId, String, String> addresses) {
+        Map<NodeId, ChunkHost> hosts = new TreeMap<>();
+        for (NodeRecord record : records) {
+            hosts.put(
+                    record.node(),
+                    new ChunkHost(addresses.apply(record.peer(), record.address()), record.zone(), record.chunks()));
         }
         return Map.copyOf(hosts);
     }

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A field or method in Ratis' package {@code server.impl} that is not public. It is looked up once, and {@link RatisCompatibility}
+ * A field or method of Ratis that is not public; an owner without a package is in {@code server.impl}.
+ * It is looked up once, and {@link RatisCompatibility}
  * refuses a Ratis that lacks it. Types are given by their simple names, which relocation does not change. Thread-safe.
  */
 final class PrivateMember implements Requirement {
@@ -22,7 +23,7 @@ final class PrivateMember implements Requirement {
         Optional<AccessibleObject> found;
         String cause = "";
         try {
-            found = search.apply(RatisClasses.load("server.impl." + owner));
+            found = search.apply(RatisClasses.load(owner.contains(".") ? owner : "server.impl." + owner));
             found.ifPresent(accessible -> accessible.setAccessible(true));
         } catch (ClassNotFoundException | LinkageError | InaccessibleObjectException | SecurityException e) {
             found = Optional.empty();

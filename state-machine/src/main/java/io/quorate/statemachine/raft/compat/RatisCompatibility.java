@@ -40,6 +40,7 @@ public final class RatisCompatibility {
                                 RatisThreads.REQUIRED,
                                 UpdaterSignal.REQUIRED,
                                 RatisRoles.REQUIRED,
+                                RatisDialer.REQUIRED,
                                 ElectionTimeout.REQUIRED,
                                 FollowerCatchUp.REQUIRED,
                                 MembershipFailures.REQUIRED,

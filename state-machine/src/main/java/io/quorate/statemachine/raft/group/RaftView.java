@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft.group;
 
+import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -39,6 +40,7 @@ public final class RaftView implements GroupView {
     private final Supplier<RaftServer> server;
     private final RaftGroupId group;
     private final LongSupplier truncations;
+    private final AddressBook addresses;
     /** Of the configuration that was seen last: every answer to a client names the members, and they hardly ever change. */
     private volatile Optional<Known> known = Optional.empty();
 
@@ -48,6 +50,12 @@ public final class RaftView implements GroupView {
 
     /** @param truncations of the log, as {@link io.quorate.statemachine.raft.sync.LogDirectorySync#truncations} */
     public RaftView(Supplier<RaftServer> server, RaftGroupId group, LongSupplier truncations) {
+        this(server, group, new AddressBook(), truncations);
+    }
+
+    /** A view whose {@link #leader} has its current address. */
+    public RaftView(Supplier<RaftServer> server, RaftGroupId group, AddressBook addresses, LongSupplier truncations) {
+        this.addresses = addresses;
         this.server = server;
         this.group = group;
         this.truncations = truncations;
@@ -148,7 +156,8 @@ public final class RaftView implements GroupView {
     public Optional<Peer> leader() {
         return open().flatMap(division -> Optional.ofNullable(division.getInfo().getLeaderId())
                         .map(known(division).peers()::get))
-                .filter(leader -> leader.role().holdsData());
+                .filter(leader -> leader.role().holdsData())
+                .map(addresses::locate);
     }
 
     public List<Peer> peers() {

@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft.group;
 
 import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.peer.NodeWatch;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import java.time.Duration;
@@ -19,6 +20,7 @@ public record RatisNode(
         RaftSync sync,
         LocalCalls calls,
         PeerCalls peers,
+        AddressBook addresses,
         NodeExecutors executors,
         NodeWatch nodes,
         Duration sendDelay,

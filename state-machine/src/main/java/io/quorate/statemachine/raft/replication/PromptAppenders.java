@@ -6,6 +6,8 @@ import io.quorate.statemachine.raft.group.Witnesses;
 import io.quorate.statemachine.raft.group.Witnesses.Sending;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
+import io.quorate.statemachine.shard.address.AddressBook;
+import io.quorate.topology.Peer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +83,8 @@ public final class PromptAppenders implements RpcType {
         private final AwaitForSignal signal;
         private final SharedHeartbeats heartbeats;
         private final Led led;
-        private final String address;
+        private final Peer recorded;
+        private final AddressBook addresses;
         /** Ratis has one time for all answers: this is it where the last one was to a shared heartbeat. */
         private volatile Timestamp shared;
         /** The last answer that was not. */
@@ -116,7 +119,8 @@ public final class PromptAppenders implements RpcType {
             this.led = new Led(
                     division.getGroup().getGroupId().getUuid(),
                     division.getInfo().getCurrentTerm());
-            this.address = follower.getPeer().getAddress();
+            this.recorded = RaftView.toPeer(follower.getPeer());
+            this.addresses = shard.node().addresses();
             this.own = follower.getLastRpcResponseTime();
             this.shared = own;
         }
@@ -316,7 +320,7 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         public String address() {
-            return address;
+            return addresses.locate(recorded).address();
         }
 
         @Override

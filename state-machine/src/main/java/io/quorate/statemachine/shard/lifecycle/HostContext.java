@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.batch.WriteLimits;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
@@ -25,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the host gives to one engine. The methods beyond {@link EngineContext} are for the {@link PortEngine}. Thread-safe. */
@@ -64,7 +66,7 @@ public final class HostContext implements EngineContext {
 
     @Override
     public PeerTransport transport() {
-        return host.transport().forEngine(engine);
+        return host.transportOf(engine);
     }
 
     @Override
@@ -111,7 +113,9 @@ public final class HostContext implements EngineContext {
 
     /** Returns the members of all served shards, except this node. */
     public Set<Peer> otherPeers() {
-        return host.lives().served().otherPeers();
+        return host.lives().served().otherPeers().stream()
+                .map(addresses()::locate)
+                .collect(Collectors.toSet());
     }
 
     /** Writes a checkpoint of a served shard. */
@@ -126,6 +130,10 @@ public final class HostContext implements EngineContext {
     @Override
     public void reopen(UUID group) {
         host.lives().wantReopened(group);
+    }
+
+    public AddressBook addresses() {
+        return host.addresses();
     }
 
     public GrpcPeerCalls peers() {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.apply.KeptLog;
 import io.quorate.statemachine.shard.batch.WriteLimits;
 import io.quorate.statemachine.store.StateStoreFactory;
@@ -10,6 +11,7 @@ import io.quorate.wal.stripe.chunk.ChunkNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -21,6 +23,7 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
  * @param tick how often deadlines are checked
  * @param kept creates one shard's rule for how much log stays before a checkpoint
  * @param connect opens a channel to another node, with this node's TLS
+ * @param exchange empty if the host uses only the addresses in its shards' configurations
  */
 public record HostSettings(
         ClusterId cluster,
@@ -38,4 +41,5 @@ public record HostSettings(
         Duration electionTimeout,
         Duration tick,
         Supplier<KeptLog> kept,
-        Function<String, ManagedChannel> connect) {}
+        Function<String, ManagedChannel> connect,
+        Optional<AddressExchange.Settings> exchange) {}

@@ -5,6 +5,8 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.address.AddressBook;
+import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.SkipMark;
@@ -14,6 +16,7 @@ import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
+import io.quorate.statemachine.shard.peer.PeerRecipientCheck;
 import io.quorate.statemachine.transport.EngineTransport;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
@@ -58,6 +61,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final HostDirectory directory;
     private final Engines engines;
     private final NodeExecutors executors;
+    private final AddressBook addresses = new AddressBook();
     private final GrpcPeerCalls peers;
     private final EngineTransport transport;
     private final DiskGuard disk;
@@ -77,13 +81,13 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.directory = new HostDirectory(root, settings.cluster());
         this.engines = new Engines(Engines.discover(raft), directory, name -> new HostContext(this, name));
         this.executors = NodeExecutors.create(settings.self().node().value());
-        this.peers = new GrpcPeerCalls(settings.cluster(), PEER_TIMEOUT, settings.connect());
+        this.peers = new GrpcPeerCalls(settings.cluster(), PEER_TIMEOUT, settings.connect(), addresses);
         this.transport = new EngineTransport(settings.cluster(), settings.connect());
         this.disk = new DiskGuard(root, settings.diskReserveBytes());
         this.preloads = new PreloadTable(settings, directory, disk);
         this.lives = new ShardLives(
                 settings, directory, new AdmittedGroups(this::checkNotRefused, engines::of), preloads, this::serve);
-        this.alone = new SoleProcess(settings, lives, peers);
+        this.alone = new SoleProcess(settings, lives, peers, addresses, transport.forEngine(AddressExchange.PROTOCOL));
     }
 
     /**
@@ -98,7 +102,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         disk.look();
         alone.check();
         PeerService service = new PeerService(settings, lives, alone, executors, raft, () -> stopping);
-        raft.listen(List.of(GrpcPeerCalls.service(service), transport.service()));
+        raft.listen(List.of(
+                new PeerRecipientCheck(settings.self()).guard(GrpcPeerCalls.service(service)), transport.service()));
         lives.recover();
         ScheduledExecutorService scheduler = executors.scheduler();
         String self = "[" + settings.self() + "] ";
@@ -143,6 +148,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return new NodeContext(
                 settings.self(),
                 peers,
+                addresses,
                 executors,
                 disk,
                 settings.chunks(),
@@ -321,13 +327,19 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return peers;
     }
 
-    /** Returns a transport on this node's port for a protocol that is not an engine. */
+    /** Returns a transport on this node's port for an engine or another protocol. */
     public PeerTransport transportOf(String protocol) {
-        return transport.forEngine(protocol);
+        return transport.forEngine(protocol, addresses::addressOf);
     }
 
-    EngineTransport transport() {
-        return transport;
+    /** Returns where the cluster's peers are now. */
+    public AddressBook addresses() {
+        return addresses;
+    }
+
+    /** Returns what fills the address book; empty if this host advertises no address. */
+    public Optional<AddressExchange> addressExchange() {
+        return alone.exchange();
     }
 
     NodeExecutors executors() {
@@ -355,6 +367,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         try {
             engines.closeOthers();
         } finally {
+            alone.exchange().ifPresent(AddressExchange::close);
             transport.close();
             if (port.isPresent()) {
                 port.get().close();

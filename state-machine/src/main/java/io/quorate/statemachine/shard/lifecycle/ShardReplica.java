@@ -9,6 +9,7 @@ import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.shard.address.RecordedMembership;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.GroupEvents;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
@@ -303,7 +304,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public LogStatus status() {
-        List<Peer> peers = group.peers();
+        List<Peer> peers = shared.addresses().locate(group.peers());
         return new LogStatus(
                 shared.self(),
                 group.leader().map(Peer::id),
@@ -338,7 +339,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public Membership membership() {
-        return group.membership();
+        return new RecordedMembership(group, shared.addresses());
     }
 
     /** Stops taking appends and queries, and interrupts those that are being answered; the group is closed by its host. */

@@ -2,11 +2,14 @@ package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.identity.DataDirectoryException;
+import io.quorate.statemachine.shard.address.AddressBook;
+import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.IdentityWatch;
 import io.quorate.statemachine.shard.peer.PeerMessage;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.PeerTransport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
@@ -24,9 +27,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sees to it that this process takes part in its shards only as long as no other is known to run as the same peer: refuses the start,
- * or closes all shards for good. How that is known: {@link IdentityWatch}. Thread-safe.
+ * or closes all shards for good. How that is known: {@link IdentityWatch} and {@link AddressExchange}. Thread-safe.
  */
-final class SoleProcess {
+final class SoleProcess implements AddressExchange.Owner {
     private static final Logger log = LoggerFactory.getLogger(SoleProcess.class);
     /** Between two greetings of all members. */
     private static final long GREET_SECONDS = 2;
@@ -37,14 +40,29 @@ final class SoleProcess {
     private final ShardLives lives;
     private final GrpcPeerCalls peers;
     private final IdentityWatch identity;
+    private final AddressBook addresses;
+    private final Optional<AddressExchange> exchange;
     /** Why this process takes part in nothing, if so. */
     private volatile Optional<String> refusal = Optional.empty();
 
-    SoleProcess(HostSettings config, ShardLives lives, GrpcPeerCalls peers) {
+    SoleProcess(
+            HostSettings config,
+            ShardLives lives,
+            GrpcPeerCalls peers,
+            AddressBook addresses,
+            PeerTransport transport) {
         this.config = config;
         this.lives = lives;
         this.peers = peers;
         this.identity = new IdentityWatch(config.self(), new SecureRandom().nextLong(), this::members, peers);
+        this.addresses = addresses;
+        this.exchange = config.exchange()
+                .map(settings -> new AddressExchange(
+                        config.self(), settings, config.dataDirectory(), addresses, transport, this));
+    }
+
+    Optional<AddressExchange> exchange() {
+        return exchange;
     }
 
     /**
@@ -53,8 +71,11 @@ final class SoleProcess {
      * @throws DataDirectoryException if another process runs as this peer
      */
     void check() throws IOException {
+        long now = config.wallClock().millis();
+        CompletableFuture<Optional<String>> objection =
+                exchange.isPresent() ? exchange.get().open(now) : CompletableFuture.completedFuture(Optional.empty());
         try {
-            Optional<String> refused = identity.checkAlone(GREETING);
+            Optional<String> refused = identity.checkAlone(GREETING).or(objection::join);
             if (refused.isPresent()) {
                 throw new DataDirectoryException(
                         DataDirectoryException.Problem.IN_USE, config.dataDirectory() + ": " + refused.get());
@@ -63,18 +84,22 @@ final class SoleProcess {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while the members were greeted");
         }
+        if (exchange.isPresent()) {
+            exchange.get().claim(now);
+        }
         peers.retain(Set.of()); // nobody waits later for the back-off of a connection that failed now
     }
 
     /** Of all shards here: as their configurations say, or as they were opened where there is none yet. */
-    private Collection<Peer> members() {
+    @Override
+    public Collection<Peer> members() {
         Set<Peer> members = new HashSet<>();
         for (ShardDescriptor descriptor : lives.descriptors()) {
             List<Peer> configured = lives.served()
                     .find(descriptor.groupId())
                     .map(hosted -> hosted.shard().status().peers())
                     .orElse(List.of());
-            members.addAll(configured.isEmpty() ? descriptor.peers() : configured);
+            members.addAll(configured.isEmpty() ? addresses.locate(descriptor.peers()) : configured);
         }
         lives.served()
                 .multiMaster()
@@ -86,6 +111,7 @@ final class SoleProcess {
     void start(ScheduledExecutorService scheduler) {
         String greeting = "[" + config.self() + "] the greeting of the members of its shards";
         PeriodicWork.start(scheduler, greeting, this::greet, GREET_SECONDS, TimeUnit.SECONDS);
+        exchange.ifPresent(AddressExchange::start);
     }
 
     private void greet() {
@@ -94,7 +120,8 @@ final class SoleProcess {
     }
 
     /** Called by a thread of the transport. Whoever opens a group asks {@link #checkNotRefused} before and after. */
-    private void refuse(String why) {
+    @Override
+    public void refuse(String why) {
         synchronized (this) {
             if (refusal.isPresent()) {
                 return;
@@ -118,7 +145,8 @@ final class SoleProcess {
         }
     }
 
-    boolean isRefused() {
+    @Override
+    public boolean isRefused() {
         return refusal.isPresent();
     }
 

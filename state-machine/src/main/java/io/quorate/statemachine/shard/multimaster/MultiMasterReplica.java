@@ -238,7 +238,7 @@ public final class MultiMasterReplica implements HostedShard {
                 now.applied(),
                 now.known(),
                 now.receivedBytes(),
-                now.peers(),
+                node.addresses().locate(now.peers()),
                 LogVersions.FIRST,
                 now.problem().or(health()::problem).or(store::diskFull));
     }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.peer;
 
 import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.Peer;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -87,6 +89,7 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
 
     private final ClusterId cluster;
     private final Duration timeout;
+    private final AddressBook book;
     private final Function<String, ManagedChannel> connect;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
@@ -103,6 +106,12 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
     }
 
     public GrpcPeerCalls(ClusterId cluster, Duration timeout, Function<String, ManagedChannel> connect) {
+        this(cluster, timeout, connect, new AddressBook());
+    }
+
+    public GrpcPeerCalls(
+            ClusterId cluster, Duration timeout, Function<String, ManagedChannel> connect, AddressBook book) {
+        this.book = book;
         this.cluster = cluster;
         this.timeout = timeout;
         this.connect = connect;
@@ -195,29 +204,38 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
     }
 
     private CompletableFuture<long[]> call(Peer peer, PeerMessage.Operation operation, UUID group, long index) {
-        return call(peer.address(), new PeerMessage.Call(operation, cluster, group, index), timeout);
+        byte[] request = PeerMessage.encode(new PeerMessage.Call(operation, cluster, group, index));
+        return call(CALL, channelTo(peer), request, timeout).thenApply(PeerMessage::decodeAnswer);
+    }
+
+    private Channel channelTo(Peer peer) {
+        return PeerRecipientCheck.addressed(channelTo(book.locate(peer).address()), peer.id());
+    }
+
+    private Channel channelTo(String address) {
+        return channels.computeIfAbsent(address, connect);
     }
 
     /** Committed entries that a member keeps for replication slots, as {@code MissingEntries.read}. */
     public CompletableFuture<List<LogEntry>> entries(Peer peer, UUID group, Lsn from, boolean wholeSegment) {
         PeerMessage.Operation operation = wholeSegment ? PeerMessage.Operation.SEGMENT : PeerMessage.Operation.ENTRIES;
         PeerMessage.Call call = new PeerMessage.Call(operation, cluster, group, from.value());
-        return call(ENTRIES, peer.address(), PeerMessage.encode(call), ENTRIES_TIMEOUT)
+        return call(ENTRIES, channelTo(peer), PeerMessage.encode(call), ENTRIES_TIMEOUT)
                 .thenApply(bytes -> EntryFrames.decode(Bytes.wrap(bytes)));
     }
 
     /** A {@code HeartbeatMessage} and its answer. */
     public CompletableFuture<byte[]> heartbeat(String address, byte[] message) {
-        return call(HEARTBEAT, address, message, SIGN_TIMEOUT);
+        return call(HEARTBEAT, channelTo(address), message, SIGN_TIMEOUT);
     }
 
     private CompletableFuture<long[]> call(String address, PeerMessage.Call question, Duration within) {
-        return call(CALL, address, PeerMessage.encode(question), within).thenApply(PeerMessage::decodeAnswer);
+        return call(CALL, channelTo(address), PeerMessage.encode(question), within)
+                .thenApply(PeerMessage::decodeAnswer);
     }
 
     private CompletableFuture<byte[]> call(
-            MethodDescriptor<byte[], byte[]> method, String address, byte[] request, Duration within) {
-        ManagedChannel channel = channels.computeIfAbsent(address, connect);
+            MethodDescriptor<byte[], byte[]> method, Channel channel, byte[] request, Duration within) {
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(within.toNanos(), TimeUnit.NANOSECONDS);
         CompletableFuture<byte[]> future = new CompletableFuture<>();
         ClientCalls.asyncUnaryCall(channel.newCall(method, options), request, new StreamObserver<>() {
@@ -233,7 +251,8 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
 
             @Override
             public void onCompleted() {
-                future.completeExceptionally(new IllegalStateException("peer at " + address + " answered nothing"));
+                future.completeExceptionally(
+                        new IllegalStateException("peer at " + channel.authority() + " answered nothing"));
             }
         });
         return future;

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * one name, each with a log of its own. A lock file tells it on one machine and of one directory only.
  *
  * <p>Each process draws a number when it starts. It greets the members of its shards, its own address among them, before it takes part
- * in anything and every few seconds from then on; the members' configuration, not the process, says where that address is. The rule: the
+ * in anything and every few seconds from then on; the address book, not the greeting, says where that address is. The rule: the
  * process that answers at a peer's address is the peer, any other that speaks in its name is refused.
  *
  * <ul>

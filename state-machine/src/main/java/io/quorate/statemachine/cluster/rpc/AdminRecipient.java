@@ -1,0 +1,42 @@
+package io.quorate.statemachine.cluster.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.NodeId;
+import java.util.Set;
+
+/**
+ * Names the node that an administrative call is for, because another node of the cluster may have taken its address. The incarnation is
+ * left to the operations, since some are also meant for a wiped disk.
+ */
+public final class AdminRecipient {
+    private static final String FIELD = "recipient";
+
+    private AdminRecipient() {}
+
+    /** Returns a copy of the arguments that any other node refuses. */
+    public static ObjectNode name(NodeId node, ObjectNode arguments) {
+        return arguments.deepCopy().put(FIELD, node.value());
+    }
+
+    /** Refuses a call of an older build, which names no node, if it may be meant for any of several. */
+    public static void checkUnambiguous(JsonNode arguments, Set<NodeId> candidates) {
+        if (!arguments.has(FIELD) && candidates.size() > 1) {
+            throw new AdminException(
+                    "REFUSED",
+                    "this is the last known address of the nodes " + candidates
+                            + ", and the call does not say which it is for; repeat it with a newer 'quorate' command");
+        }
+    }
+
+    /** @throws AdminException {@code UNREACHABLE} if the call is for another node, which has thus not received it */
+    public static void check(JsonNode arguments, NodeId self, String address) {
+        String meant = arguments.path(FIELD).asText(self.value());
+        if (!meant.equals(self.value())) {
+            throw new AdminException(
+                    AdminClient.UNREACHABLE,
+                    "node " + meant + " does not answer: node " + self + " is at " + address + " now");
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.quorate.statemachine.shard.address;
+
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+
+/** Where the peers of this node's cluster are now. {@link AddressExchange} fills it. Any thread may read it, without blocking. */
+public final class AddressBook {
+    /** Claims of further peers are ignored, so those keep their recorded addresses. */
+    static final int MAX_PEERS = 10_000;
+
+    private final Map<PeerId, AddressClaim> claims = new ConcurrentHashMap<>();
+    private final AtomicLong revision = new AtomicLong();
+
+    /** Returns a peer's current address, or the recorded one if no other is known. */
+    public String addressOf(PeerId peer, String recorded) {
+        AddressClaim claim = claims.get(peer);
+        return claim == null ? recorded : claim.address();
+    }
+
+    /** Returns the peer at its current address. */
+    public Peer locate(Peer peer) {
+        String address = addressOf(peer.id(), peer.address());
+        return address.equals(peer.address()) ? peer : new Peer(peer.id(), address, peer.role());
+    }
+
+    /** Returns the peers at their current addresses; the same list if none has moved. */
+    public List<Peer> locate(List<Peer> peers) {
+        for (Peer peer : peers) {
+            if (locate(peer) != peer) {
+                return peers.stream().map(this::locate).toList();
+            }
+        }
+        return peers;
+    }
+
+    /** Returns the nodes whose last known address this is. There are several if one has taken it while another is down. */
+    public Set<NodeId> nodesAt(String address) {
+        return claims.values().stream()
+                .filter(claim -> !claim.isRemoved() && claim.address().equals(address))
+                .map(claim -> claim.peer().node())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns a number that rises after each change. */
+    public long revision() {
+        return revision.get();
+    }
+
+    Optional<AddressClaim> claimOf(PeerId peer) {
+        return Optional.ofNullable(claims.get(peer));
+    }
+
+    boolean isNews(AddressClaim claim) {
+        return claimOf(claim.peer())
+                .map(known -> claim.version() > known.version())
+                .orElse(claims.size() < MAX_PEERS);
+    }
+
+    /** Returns false if the claim is outdated or known. One thread at a time calls this. */
+    boolean accept(AddressClaim claim) {
+        if (!isNews(claim)) {
+            return false;
+        }
+        claims.put(claim.peer(), claim);
+        revision.incrementAndGet();
+        return true;
+    }
+
+    AddressTable tableOf(AddressClaim own) {
+        return new AddressTable(
+                own,
+                claims.values().stream()
+                        .filter(claim -> !claim.peer().equals(own.peer()))
+                        .toList());
+    }
+}
