@@ -238,6 +238,11 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     }
 
     @Override
+    public boolean hasClosed(UUID group) throws IOException {
+        return groups.hasClosed(group);
+    }
+
+    @Override
     public void close(UUID group) throws IOException {
         groups.remove(group);
     }

@@ -37,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -70,8 +71,23 @@ final class RatisGroup implements ConsensusGroup {
 
     /** The state machine of a hosted shard. */
     private final class Machine extends RatisStateMachineAdapter implements RaftContext.Source {
-        Machine(ReplicaDriver driver, RaftSync sync) {
+        private final Runnable reopen;
+
+        Machine(ReplicaDriver driver, RaftSync sync, Runnable reopen) {
             super(driver, sync);
+            this.reopen = reopen;
+        }
+
+        /**
+         * Ratis closes a newcomer whose election timeout ends before it has the configuration that adds it. Its vote may be needed, so it is
+         * reopened, and then waits for a leader without a timeout.
+         */
+        @Override
+        public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
+            super.notifyServerShutdown(role, allServer);
+            if (!allServer && view.isOutsideConfiguration()) {
+                reopen.run();
+            }
         }
 
         @Override
@@ -93,7 +109,7 @@ final class RatisGroup implements ConsensusGroup {
         UUID group = shard.groupId();
         this.node = node;
         this.id = RaftGroupId.valueOf(group);
-        this.machine = new Machine(driver, node.sync());
+        this.machine = new Machine(driver, node.sync(), () -> host.reopen(group));
         this.view = new RaftView(node.server(), id, node.addresses(), () -> machine.durability()
                 .map(log -> log.log().truncations())
                 .orElse(-1L));

@@ -88,6 +88,15 @@ final class RatisGroups {
         return false;
     }
 
+    boolean hasClosed(UUID group) throws IOException {
+        return isOpen(group)
+                && server.get()
+                        .getDivision(RaftGroupId.valueOf(group))
+                        .getInfo()
+                        .getLifeCycleState()
+                        .isClosingOrClosed();
+    }
+
     /** True if an open group knows of no members. */
     boolean isUnconfigured(UUID group) throws IOException {
         RaftServer.Division division = server.get().getDivision(RaftGroupId.valueOf(group));

@@ -41,6 +41,7 @@ public final class RatisCompatibility {
                                 UpdaterSignal.REQUIRED,
                                 RatisRoles.REQUIRED,
                                 RatisDialer.REQUIRED,
+                                TransitionVotes.REQUIRED,
                                 ElectionTimeout.REQUIRED,
                                 FollowerCatchUp.REQUIRED,
                                 MembershipFailures.REQUIRED,

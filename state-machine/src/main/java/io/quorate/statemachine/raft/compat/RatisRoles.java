@@ -9,6 +9,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -52,7 +53,7 @@ public final class RatisRoles implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            private boolean refused;
+            private Optional<RequestVoteRequestProto> vote = Optional.empty();
 
             @Override
             public void onMessage(Q message) {
@@ -61,9 +62,9 @@ public final class RatisRoles implements ServerInterceptor {
                     around(append.getServerRequest(), append.getEntriesList(), handle);
                 } else if (message instanceof InstallSnapshotRequestProto install) {
                     around(install.getServerRequest(), List.of(), handle);
-                } else if (message instanceof RequestVoteRequestProto vote && isListener(vote.getServerRequest())) {
-                    refused = true;
-                    call.close(Status.UNAVAILABLE.withDescription("an observer, for all it knows"), new Metadata());
+                } else if (message instanceof RequestVoteRequestProto request) {
+                    vote = Optional.of(request); // decided at the end of the call, when the gate is held
+                    handle.run();
                 } else {
                     handle.run();
                 }
@@ -71,11 +72,29 @@ public final class RatisRoles implements ServerInterceptor {
 
             @Override
             public void onHalfClose() {
-                if (!refused) {
+                if (vote.isEmpty() || !answer(call, vote.get())) {
                     super.onHalfClose();
                 }
             }
         };
+    }
+
+    /** Returns false if the request is left to Ratis. */
+    private <A> boolean answer(ServerCall<?, A> call, RequestVoteRequestProto vote) {
+        Optional<RequestVoteReplyProto> reply =
+                find(vote.getServerRequest()).flatMap(division -> new TransitionVotes(division, vote).decide());
+        if (reply.isPresent()) {
+            call.sendHeaders(new Metadata());
+            call.sendMessage(call.getMethodDescriptor()
+                    .parseResponse(reply.get().toByteString().newInput()));
+            call.close(Status.OK, new Metadata());
+            return true;
+        }
+        if (isListener(vote.getServerRequest())) {
+            call.close(Status.UNAVAILABLE.withDescription("an observer, for all it knows"), new Metadata());
+            return true;
+        }
+        return false;
     }
 
     private Optional<RaftServer.Division> find(RaftRpcRequestProto request) {

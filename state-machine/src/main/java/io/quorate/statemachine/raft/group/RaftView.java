@@ -121,6 +121,16 @@ public final class RaftView implements GroupView {
                 .orElse(true);
     }
 
+    /** Returns true if this replica's newest configuration gives it no vote; also after the group has closed itself. */
+    public boolean isOutsideConfiguration() {
+        try {
+            RaftServer.Division division = server.get().getDivision(group);
+            return division.getRaftConf().getPeer(division.getId()) == null;
+        } catch (IOException removed) {
+            return false;
+        }
+    }
+
     public RaftLog log() {
         return division().getRaftLog();
     }

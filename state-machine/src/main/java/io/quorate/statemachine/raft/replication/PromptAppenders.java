@@ -77,6 +77,7 @@ public final class PromptAppenders implements RpcType {
 
         private final Senders senders;
         private final CheckpointTransfers transfers;
+        private final RemovalDelay removal;
         private final Witnesses witnesses;
         private final boolean fromWitness;
         private final boolean toWitness;
@@ -108,6 +109,8 @@ public final class PromptAppenders implements RpcType {
             RaftContext shard = ((RaftContext.Source) division.getStateMachine()).context();
             this.senders = shard.senders();
             this.transfers = new CheckpointTransfers(follower);
+            this.removal = new RemovalDelay(
+                    follower.getId(), Duration.ofMillis(division.properties().maxRpcTimeoutMs()));
             this.witnesses = shard.witnesses();
             this.fromWitness = shard.state().isWitness();
             this.toWitness = RaftView.isWitness(follower.getPeer());
@@ -148,7 +151,7 @@ public final class PromptAppenders implements RpcType {
         public void notifyLogAppender() {
             matchWhatANewcomerHasCommitted();
             progress(); // notes when a reply came
-            if (shouldSendAppendEntries() && !holdsEntries() && !waitsForCheckpoint()) {
+            if (shouldSendAppendEntries() && !holdsEntries() && !sendsOnlyHeartbeats()) {
                 super.notifyLogAppender();
             }
         }
@@ -196,8 +199,8 @@ public final class PromptAppenders implements RpcType {
             return senders.unreadable().has(getFollower().getNextIndex());
         }
 
-        private boolean waitsForCheckpoint() {
-            return withheld || lacksUnreadable();
+        private boolean sendsOnlyHeartbeats() {
+            return withheld || lacksUnreadable() || removal.isRunning();
         }
 
         @Override
@@ -265,10 +268,11 @@ public final class PromptAppenders implements RpcType {
                 senders.unreadable().search(getServer(), getFollowerId(), next, requestBytes);
             }
             AppendEntriesRequestProto request =
-                    super.newAppendEntriesRequest(callId, heartbeat || waitsForCheckpoint());
+                    super.newAppendEntriesRequest(callId, heartbeat || sendsOnlyHeartbeats());
             if (request == null) { // Ratis' word for nothing to send
                 return null;
             }
+            request = removal.trim(request, committed);
             int entries = request.getEntriesCount();
             if (entries > 0) {
                 boolean small = request.getSerializedSize() < Math.min(LARGE_BYTES, requestBytes / 2);
@@ -312,7 +316,7 @@ public final class PromptAppenders implements RpcType {
                 long held = TimeUnit.NANOSECONDS.toMillis(heldNanos) + 1;
                 return holdsEntries() ? held : Math.min(wait, held);
             }
-            if (waitsForCheckpoint()) {
+            if (sendsOnlyHeartbeats()) {
                 return getHeartbeatWaitTimeMs(); // looks for the checkpoint with each
             }
             return wait > 0 && isQuiet() ? Math.max(wait, SLEEP_MILLIS) : wait;

@@ -34,6 +34,9 @@ public interface PortEngine extends ConsensusEngine {
     /** Returns true if an open group knows no members, because the node crashed before the first configuration was logged. */
     boolean isUnconfigured(UUID group) throws IOException;
 
+    /** Returns true if an opened group has closed itself, as it does on learning that it is not a member. */
+    boolean hasClosed(UUID group) throws IOException;
+
     /** Returns what this peer has promised in a closed group, together with what it promised before an earlier removal. */
     PastVotes votes(UUID group, Optional<PastVotes> earlier);
 

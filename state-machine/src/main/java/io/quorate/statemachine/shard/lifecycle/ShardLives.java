@@ -279,6 +279,10 @@ final class ShardLives {
         if (known != null && known.state() == ShardFile.State.OPEN) {
             if (!served.contains(descriptor.groupId())) {
                 reopen(known); // its removal broke off before anything was deleted
+            } else if (!founds
+                    && engine(descriptor) instanceof PortEngine port
+                    && port.hasClosed(descriptor.groupId())) {
+                reopen(known); // it is being added again
             }
             return;
         }
