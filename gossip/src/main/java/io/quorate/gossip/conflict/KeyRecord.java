@@ -209,6 +209,10 @@ final class KeyRecord {
         return !tallies.isEmpty() && tallies.stream().anyMatch(Tally::isLive);
     }
 
+    boolean hasOnlyValues() {
+        return tallies.isEmpty() && (cells.isEmpty() || cells.get(cells.size() - 1).type() == DataType.VALUE);
+    }
+
     boolean inConflict() {
         if (cells.isEmpty()) {
             return false;

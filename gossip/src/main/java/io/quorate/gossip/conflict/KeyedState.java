@@ -31,17 +31,22 @@ public final class KeyedState {
     private static final int MAX_COMMAND_BYTES = 7 << 20;
 
     private static final String MAGIC = "QGKS";
+    private static final int VERSION_OF_ONLY_VALUES = 2;
 
     private final Optional<MergeFunction> function;
     private final boolean lastWriterWins;
     private final HybridClock clock;
     private final WriteLimits limits;
+    private final StampBounds stamps;
     /** For each origin, the last tombstone row that was collected. It spares the store a scan over deleted rows. */
     private final Map<Origin, Bytes> collected = new HashMap<>();
     /** The highest stamp that was applied. Stored in the header. */
     private long appliedStamp;
     /** While this is false, a plain put has no counter to observe and is prepared without a read. Stored in the header. */
     private boolean hasCounters;
+
+    /** True under last writer wins until a counter, a set or a map is written. Stored in the header. */
+    private boolean onlyValues;
 
     private boolean headerChanged;
 
@@ -51,9 +56,11 @@ public final class KeyedState {
         lastWriterWins = policy.rule() == ConflictPolicy.Rule.LAST_WRITER_WINS;
         clock = new HybridClock(policy.maxDriftMillis());
         limits = new WriteLimits(policy);
+        onlyValues = lastWriterWins;
         initial.get(Rows.HEADER)
                 .ifPresent(row -> Decoder.decode("the header of a gossip state", row, this::readHeader));
         clock.observe(appliedStamp);
+        stamps = new StampBounds(appliedStamp);
     }
 
     /**
@@ -125,7 +132,7 @@ public final class KeyedState {
     }
 
     /**
-     * Applies a local or remote write, with one read of the store. No limit refuses it.
+     * Applies a local or remote write, with at most one read of the store. No limit refuses it.
      *
      * @param seen the vector with which the write was prepared
      * @throws CorruptFormatException if the write or the key's record is garbled
@@ -134,7 +141,8 @@ public final class KeyedState {
         Effect effect = Effect.decode(write);
         Bytes key = effect.command().key();
         Bytes row = Rows.of(Rows.RECORDS, key);
-        KeyRecord record = KeyRecord.read(store, row);
+        boolean replacesAll = onlyValues && stamps.raise(key, effect.stamp()) && Effect.clears(effect.command(), DataType.VALUE);
+        KeyRecord record = replacesAll ? KeyRecord.empty() : KeyRecord.read(store, row);
         boolean wasInConflict = record.inConflict();
         if (record.apply(effect, dot, seen, lastWriterWins)) {
             store.put(Rows.tombstone(dot.origin(), dot.sequence()), key);
@@ -149,6 +157,7 @@ public final class KeyedState {
         clock.observe(effect.stamp());
         appliedStamp = Math.max(appliedStamp, effect.stamp());
         hasCounters |= record.hasCounter();
+        onlyValues &= record.hasOnlyValues();
         headerChanged = true;
     }
 
@@ -157,9 +166,8 @@ public final class KeyedState {
         if (headerChanged) {
             Encoder out = new Encoder();
             MAGIC.chars().forEach(out::u8);
-            store.put(
-                    Rows.HEADER,
-                    out.u8(Rows.VERSION).u64(appliedStamp).flag(hasCounters).toBytes());
+            out.u8(onlyValues ? VERSION_OF_ONLY_VALUES : Rows.VERSION);
+            store.put(Rows.HEADER, out.u64(appliedStamp).flag(hasCounters).toBytes());
             headerChanged = false;
         }
     }
@@ -168,7 +176,7 @@ public final class KeyedState {
         if (!MAGIC.chars().allMatch(letter -> in.u8() == letter)) {
             throw in.corrupt("it does not begin with " + MAGIC);
         }
-        Rows.checkVersion(in);
+        onlyValues = Rows.readVersion(in, VERSION_OF_ONLY_VALUES) == VERSION_OF_ONLY_VALUES;
         appliedStamp = in.u64();
         hasCounters = in.flag();
         return this;

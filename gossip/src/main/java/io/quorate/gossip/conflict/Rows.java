@@ -9,11 +9,13 @@ import io.quorate.wal.merge.Origin;
  * The layout of the state. The first byte of a row's key names its table.
  *
  * <pre>
- * 'c'                       "QGKS", u8 version 1, u64 hybrid clock, flag: has a counter ever been written
+ * 'c'                       "QGKS", u8 version, u64 hybrid clock, flag: has a counter ever been written
  * 'k' key                   a {@link KeyRecord}
  * 't' origin u64 sequence   the key in which that write left a tombstone
  * 'x' key                   no bytes; the key has several values or types
  * </pre>
+ *
+ * <p>The header's version is 2 while a last-writer-wins shard has held only plain values, and 1 otherwise.
  */
 final class Rows {
     static final Bytes HEADER = Bytes.utf8("c");
@@ -48,9 +50,14 @@ final class Rows {
     }
 
     static void checkVersion(Decoder in) {
+        readVersion(in, VERSION);
+    }
+
+    static int readVersion(Decoder in, int newest) {
         int version = in.u8();
-        if (version != VERSION) {
-            throw in.corrupt("its version is " + version + ", and this build knows version " + VERSION);
+        if (version < VERSION || version > newest) {
+            throw in.corrupt("its version is " + version + ", and this build knows version " + newest);
         }
+        return version;
     }
 }

@@ -104,6 +104,20 @@ class ConflictFormatsTest {
     }
 
     @Test
+    void theHeaderHasVersionTwoUntilAnotherTypeThanValuesIsWritten() {
+        KeyedReplica replica = new KeyedReplica(1, "lww");
+        replica.write(new Put(utf8("plain"), utf8("value"), Optional.empty()));
+        replica.restart();
+        replica.write(new Delete(utf8("plain")));
+        assertThat(hex(replica.rows().get(Rows.HEADER))).isEqualTo("51474b5302018bcfe56800000100");
+
+        replica.write(new UpdateSet(utf8("set"), List.of(utf8("x")), List.of()));
+        replica.restart();
+        replica.write(new Delete(utf8("plain")));
+        assertThat(hex(replica.rows().get(Rows.HEADER))).isEqualTo("51474b5301018bcfe56800000300");
+    }
+
+    @Test
     void everyTruncationAndEveryChangedByteOfAnExportIsRefused() throws IOException {
         byte[] export = export();
         for (int i = 0; i < export.length; i++) {

@@ -91,11 +91,15 @@ class ConvergenceTest {
         /** Runs that mostly count reach the rare orders of increments and deletions. */
         private final int counterPercent;
 
+        /** So many writes at the start are puts and deletes, which last writer wins can apply without a read. */
+        private final int plainWrites;
+
         Run(long seed, String conflicts, boolean restores) {
             random = new SplittableRandom(seed);
             this.conflicts = conflicts;
             this.restores = restores;
             counterPercent = random.nextBoolean() ? 0 : 90;
+            plainWrites = random.nextBoolean() ? 0 : random.nextInt(60);
             for (int i = 1; i <= 3; i++) {
                 replicas.add(new KeyedReplica(i, conflicts));
             }
@@ -135,7 +139,8 @@ class ConvergenceTest {
             Optional<KeyState> read = Optional.ofNullable(reads.get(key));
             Optional<VersionVector> context =
                     read.filter(state -> random.nextBoolean()).map(KeyState::context);
-            return switch (random.nextInt(100) < counterPercent ? random.nextInt(3) : random.nextInt(10)) {
+            int anyKind = random.nextInt(100) < counterPercent ? random.nextInt(3) : random.nextInt(10);
+            return switch (writes.size() < plainWrites ? random.nextInt(3, 6) : anyKind) {
                 case 0, 1 -> new Increment(key, random.nextInt(-50, 100));
                 case 2, 3 -> new Delete(key, context);
                 case 4, 5 -> new Put(key, letter(), context);

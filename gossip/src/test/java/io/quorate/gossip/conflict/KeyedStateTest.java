@@ -257,7 +257,7 @@ class KeyedStateTest {
     }
 
     @Test
-    void aPlainPutReadsTheStoreOnce() {
+    void aPlainPutReadsTheStoreOnlyIfItMayLose() {
         List<Bytes> reads = new ArrayList<>();
         KeyStore counting = new KeyStore() {
             @Override
@@ -283,6 +283,11 @@ class KeyedStateTest {
         };
         Dot dot = new Dot(a.origin, 1);
         a.state.apply(counting, dot, a.applied, a.state.prepare(counting, put("v").encode(), dot, a.applied, 1));
+        assertThat(reads).isEmpty();
+
+        b.nowMillis = 0;
+        KeyedReplica.Logged older = b.write(put("older"));
+        a.state.apply(counting, older.dot(), older.seen(), older.write());
         assertThat(reads).hasSize(1);
         assertThat(a.values(KEY)).containsExactly("v");
     }
