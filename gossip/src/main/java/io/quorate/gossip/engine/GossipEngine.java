@@ -126,7 +126,7 @@ final class GossipEngine implements ConsensusEngine, PeerTransport.Receiver {
                         throw new UncheckedIOException(e.getMessage(), e);
                     }
                 },
-                threads.readers());
+                threads.uploads());
     }
 
     @Override
