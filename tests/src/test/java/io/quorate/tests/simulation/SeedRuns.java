@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * Runs a model with many seeds. {@code -Dquorate.seeds} sets their number. {@code -Dquorate.seed} replays one seed, or is the first if
@@ -82,6 +83,19 @@ public final class SeedRuns {
             simulator.trace(() -> "FAILED " + e);
             return Optional.of(e);
         }
+    }
+
+    /** Requires that one of the first seeds breaks a rule in a model with a planted bug, and passes in the model without it. */
+    public static void assertFindsBug(Consumer<Simulator> withBug, Consumer<Simulator> withoutBug, Enum<?> rule, int maxSeeds) {
+        long seed = LongStream.range(0, maxSeeds)
+                .filter(candidate -> failureOf(withBug, new Simulator(candidate))
+                        .filter(failure -> failure instanceof RuleViolation broken && broken.rule().equals(rule.name()))
+                        .isPresent())
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("none of " + maxSeeds + " seeds breaks " + rule));
+        failureOf(withoutBug, new Simulator(seed)).ifPresent(failure -> {
+            throw new AssertionError("seed " + seed + " also fails without the bug", failure);
+        });
     }
 
     /** Runs one seed and returns its trace, which ends with the failure if there is one. */

@@ -1,17 +1,12 @@
 package io.quorate.tests.simulation.replication;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.gossip.replication.GossipReplica;
 import io.quorate.tests.simulation.PatchedBuild;
-import io.quorate.tests.simulation.RuleViolation;
 import io.quorate.tests.simulation.SeedRuns;
 import io.quorate.tests.simulation.Simulator;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,15 +66,6 @@ class PlantedGossipBugsTest {
     void someSeedBreaksTheExpectedRuleAndPassesWithoutTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
         Consumer<Simulator> withBug =
                 PatchedBuild.load(RandomGossipRun.class, List.of(GossipReplica.class), List.of(bug.patch), directory);
-        OptionalLong seed = LongStream.range(0, MAX_SEEDS)
-                .filter(candidate -> SeedRuns.failureOf(withBug, new Simulator(candidate))
-                        .filter(failure -> failure instanceof RuleViolation broken
-                                && broken.rule().equals(bug.breaks.name()))
-                        .isPresent())
-                .findFirst();
-        assertThat(seed).as("a seed that breaks " + bug.breaks).isPresent();
-        System.out.println(bug + " breaks " + bug.breaks + " with seed " + seed.getAsLong());
-        assertThat(SeedRuns.failureOf(new RandomGossipRun(), new Simulator(seed.getAsLong())))
-                .isEmpty();
+        SeedRuns.assertFindsBug(withBug, new RandomGossipRun(), bug.breaks, MAX_SEEDS);
     }
 }

@@ -1,18 +1,13 @@
 package io.quorate.tests.simulation.swim;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.gossip.swim.SwimCore;
 import io.quorate.tests.simulation.PatchedBuild;
 import io.quorate.tests.simulation.PatchedBuild.Patch;
-import io.quorate.tests.simulation.RuleViolation;
 import io.quorate.tests.simulation.SeedRuns;
 import io.quorate.tests.simulation.Simulator;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,14 +50,6 @@ class PlantedSwimBugsTest {
     void someSeedBreaksTheExpectedRuleAndPassesWithoutTheBug(Bug bug, @TempDir Path directory) throws Exception {
         Consumer<Simulator> withBug =
                 PatchedBuild.load(RandomSwimRun.class, List.of(SwimCore.class), List.of(bug.patch), directory);
-        OptionalLong seed = LongStream.range(0, MAX_SEEDS)
-                .filter(candidate -> SeedRuns.failureOf(withBug, new Simulator(candidate))
-                        .filter(failure -> failure instanceof RuleViolation broken
-                                && broken.rule().equals(bug.breaks.name()))
-                        .isPresent())
-                .findFirst();
-        assertThat(seed).as("a seed that breaks " + bug.breaks).isPresent();
-        assertThat(SeedRuns.failureOf(new RandomSwimRun(), new Simulator(seed.getAsLong())))
-                .isEmpty();
+        SeedRuns.assertFindsBug(withBug, new RandomSwimRun(), bug.breaks, MAX_SEEDS);
     }
 }
