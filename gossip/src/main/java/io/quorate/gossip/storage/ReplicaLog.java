@@ -174,6 +174,11 @@ public final class ReplicaLog implements Closeable {
                 throw ReplicaLogException.damaged("entry " + first + " is missing from " + path, null);
             }
             return entries;
+        } catch (LogTruncatedException e) {
+            if (index.needs(first)) {
+                throw ReplicaLogException.damaged("the file of entry " + first + " is missing from " + path, e);
+            }
+            throw e;
         } catch (IOException e) {
             throw ReplicaLogException.of(path, e);
         }

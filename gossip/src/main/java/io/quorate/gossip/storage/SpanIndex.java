@@ -49,6 +49,11 @@ final class SpanIndex {
         return Optional.empty();
     }
 
+    /** Returns true if the entry has not been given up for collection. */
+    synchronized boolean needs(long lsn) {
+        return spans.floorKey(lsn) != null;
+    }
+
     /** Forgets the spans that begin before an LSN. */
     synchronized void dropBefore(long lsn) {
         spans.headMap(lsn).clear();

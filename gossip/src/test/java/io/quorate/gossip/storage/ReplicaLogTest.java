@@ -272,4 +272,13 @@ class ReplicaLogTest {
             assertThat(log.read(first.seen(), 1 << 20).batches()).containsExactly(first, second);
         }
     }
+
+    @Test
+    void aSegmentThatVanishesFromAnOpenLogIsNotTakenForACollectedOne() throws IOException {
+        SimulatedDisk disk = filled();
+        try (ReplicaLog log = open(disk)) {
+            disk.delete(segments(disk).get(1));
+            assertThatThrownBy(() -> log.read(log.state().floor(), 1 << 20)).hasMessageContaining("is missing from");
+        }
+    }
 }
