@@ -5,6 +5,7 @@ import io.quorate.wal.merge.KeyState;
 import io.quorate.wal.merge.Origin;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A hybrid logical clock (Kulkarni et al., Logical Physical Clocks, 2014) in one number: 48 bits of milliseconds and 16 bits that count.
@@ -18,7 +19,10 @@ final class HybridClock {
     private final Map<Origin, Reading> readings = new HashMap<>();
     private long latest;
 
-    private record Reading(long atMillis, boolean ahead) {}
+    private long monotonicMillis;
+
+    /** A peer's wall clock at a time of the monotonic clock, which a jump of the own wall clock does not affect. */
+    private record Reading(long atMillis, long theirMillis) {}
 
     HybridClock(long maxDriftMillis) {
         this.maxDriftMillis = maxDriftMillis;
@@ -28,8 +32,12 @@ final class HybridClock {
         latest = Math.max(latest, stamp);
     }
 
-    void observePeer(Origin peer, long theirMillis, long nowMillis) {
-        readings.put(peer, new Reading(nowMillis, theirMillis < nowMillis - maxDriftMillis));
+    void tick(long monotonic) {
+        monotonicMillis = monotonic;
+    }
+
+    void observePeer(Origin peer, long theirMillis) {
+        readings.put(peer, new Reading(monotonicMillis, theirMillis));
     }
 
     long delayMillis(long stamp, long nowMillis) {
@@ -38,27 +46,33 @@ final class HybridClock {
 
     /** Returns the stamp for a new write. The clock advances only when that stamp is observed. */
     long next(long nowMillis) {
+        problem(nowMillis).ifPresent(why -> {
+            throw new WriteRefusedException(Reason.CLOCK_DRIFT, why);
+        });
+        return Math.max(latest + 1, nowMillis << KeyState.LOGICAL_BITS);
+    }
+
+    Optional<String> problem(long nowMillis) {
         if (delayMillis(latest, nowMillis) > 0) {
-            throw drift((KeyState.timeMillis(latest) - nowMillis) + " ms behind a write that it has applied");
+            return drift((KeyState.timeMillis(latest) - nowMillis) + " ms behind a write that it has applied");
         }
         int heard = 0;
         int ahead = 0;
         for (Reading reading : readings.values()) {
-            if (Math.abs(nowMillis - reading.atMillis()) <= READING_MILLIS) {
+            long age = monotonicMillis - reading.atMillis();
+            if (age <= READING_MILLIS) {
                 heard++;
-                ahead += reading.ahead() ? 1 : 0;
+                ahead += reading.theirMillis() < nowMillis - age - maxDriftMillis ? 1 : 0;
             }
         }
         if (2 * ahead > heard) {
-            throw drift("ahead of " + ahead + " of the " + heard + " replicas that it hears");
+            return drift("ahead of " + ahead + " of the " + heard + " replicas that it hears");
         }
-        return Math.max(latest + 1, nowMillis << KeyState.LOGICAL_BITS);
+        return Optional.empty();
     }
 
-    private WriteRefusedException drift(String how) {
-        return new WriteRefusedException(
-                Reason.CLOCK_DRIFT,
-                "this replica's clock is " + how + ", beyond the drift bound of " + maxDriftMillis
-                        + " ms; correct the clocks, or write to another replica");
+    private Optional<String> drift(String how) {
+        return Optional.of("this replica's clock is " + how + ", beyond the drift bound of " + maxDriftMillis
+                + " ms; correct the clocks, or write to another replica");
     }
 }

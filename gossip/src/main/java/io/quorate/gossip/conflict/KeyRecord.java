@@ -210,7 +210,8 @@ final class KeyRecord {
     }
 
     boolean hasOnlyValues() {
-        return tallies.isEmpty() && (cells.isEmpty() || cells.get(cells.size() - 1).type() == DataType.VALUE);
+        return tallies.isEmpty()
+                && (cells.isEmpty() || cells.get(cells.size() - 1).type() == DataType.VALUE);
     }
 
     boolean inConflict() {

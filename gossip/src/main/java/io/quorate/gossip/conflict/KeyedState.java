@@ -141,7 +141,8 @@ public final class KeyedState {
         Effect effect = Effect.decode(write);
         Bytes key = effect.command().key();
         Bytes row = Rows.of(Rows.RECORDS, key);
-        boolean replacesAll = onlyValues && stamps.raise(key, effect.stamp()) && Effect.clears(effect.command(), DataType.VALUE);
+        boolean replacesAll =
+                onlyValues && stamps.raise(key, effect.stamp()) && Effect.clears(effect.command(), DataType.VALUE);
         KeyRecord record = replacesAll ? KeyRecord.empty() : KeyRecord.read(store, row);
         boolean wasInConflict = record.inConflict();
         if (record.apply(effect, dot, seen, lastWriterWins)) {
@@ -188,8 +189,18 @@ public final class KeyedState {
     }
 
     /** Notes a peer's wall clock. While this replica is beyond the drift bound ahead of most peers that it hears, it refuses writes. */
-    public void observeClock(Origin peer, long theirMillis, long nowMillis) {
-        clock.observePeer(peer, theirMillis, nowMillis);
+    public void observeClock(Origin peer, long theirMillis) {
+        clock.observePeer(peer, theirMillis);
+    }
+
+    /** Tells the time of a monotonic clock, by which the peers' readings age. */
+    public void tick(long monotonicMillis) {
+        clock.tick(monotonicMillis);
+    }
+
+    /** Returns why the wall clock is unfit for new writes. */
+    public Optional<String> clockProblem(long nowMillis) {
+        return clock.problem(nowMillis);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.quorate.gossip.engine;
 
 import io.quorate.gossip.conflict.WriteRefusedException;
 import io.quorate.gossip.replication.GossipReplica;
+import io.quorate.gossip.replication.ReplicaSet;
 import io.quorate.gossip.replication.WriteBatch;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.log.AppendOutcome;
@@ -27,6 +28,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The writes of clients, from admission to their outcome. The event loop owns it; only {@link #offer} and {@link #bytes} are thread-safe. */
 final class ClientWrites {
@@ -49,8 +51,9 @@ final class ClientWrites {
         }
     }
 
-    /** A command that has a sequence number. */
-    private record Logged(long sequence, long deadlineNanos, MultiMasterGroup.Outcomes outcomes, int position) {}
+    /** A command that has a sequence number, with the replicas at that time. */
+    private record Logged(
+            long sequence, long deadlineNanos, MultiMasterGroup.Outcomes outcomes, int position, ReplicaSet replicas) {}
 
     private final Origin self;
     private final GossipReplica core;
@@ -71,6 +74,10 @@ final class ClientWrites {
     /** Returns what the writes without an outcome count for admission. */
     long bytes() {
         return bytes.get();
+    }
+
+    boolean hasQueued() {
+        return !requests.isEmpty();
     }
 
     /** Queues a request, or rejects it if too much waits. */
@@ -136,10 +143,13 @@ final class ClientWrites {
             for (int i = 0; i < request.commands().size(); i++) {
                 Dot dot = new Dot(self, core.lastProposed() + writes.size() + 1);
                 try {
+                    long readBefore = keys.readBytes();
                     Bytes write = keys.state().prepare(keys, request.commands().get(i), dot, keys.applied(), now);
                     writes.add(write);
-                    sizeBytes += write.length() + BYTES_PER_WRITE;
-                    waiting.add(new Logged(dot.sequence(), request.deadlineNanos(), request.outcomes(), i));
+                    // Applying a batch keeps each record that it rewrites in memory, however small the command.
+                    sizeBytes += write.length() + BYTES_PER_WRITE + keys.readBytes() - readBefore;
+                    waiting.add(new Logged(
+                            dot.sequence(), request.deadlineNanos(), request.outcomes(), i, core.replicas()));
                     bytes.addAndGet(BYTES_PER_WRITE);
                 } catch (WriteRefusedException e) {
                     RejectReason reason = e.reason().isRetryable() ? RejectReason.UNAVAILABLE : RejectReason.INVALID;
@@ -195,15 +205,16 @@ final class ClientWrites {
             complete(
                     write,
                     write.sequence() <= applied && core.replicas().contains(self)
-                            ? new AppendOutcome.Committed(new Lsn(write.sequence()), written, missing(write.sequence()))
+                            ? new AppendOutcome.Committed(new Lsn(write.sequence()), written, missing(write))
                             : new AppendOutcome.Indeterminate(
                                     "replica " + self + " may or may not keep the write: " + why));
         }
     }
 
-    private Set<String> missing(long sequence) {
-        Set<Origin> holders = core.holders(sequence);
-        return core.replicas().replicas().stream()
+    /** Includes replicas that were removed meanwhile, because an empty set would say that the concern was met. */
+    private Set<String> missing(Logged write) {
+        Set<Origin> holders = core.holders(write.sequence());
+        return Stream.concat(write.replicas().replicas().stream(), core.replicas().replicas().stream())
                 .filter(replica -> !holders.contains(replica))
                 .map(replica -> replica.peer().node().value())
                 .collect(Collectors.toSet());

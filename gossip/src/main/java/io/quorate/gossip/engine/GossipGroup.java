@@ -88,6 +88,7 @@ final class GossipGroup implements MultiMasterGroup {
                 run(file.get());
             }
         } catch (IOException | RuntimeException e) {
+            closed = true;
             try (store) {
                 throw e;
             }
@@ -120,6 +121,11 @@ final class GossipGroup implements MultiMasterGroup {
         if (delivery.packet().generation().equals(shard.generation())) {
             running.ifPresent(loop -> loop.receive(delivery, sizeBytes));
         }
+    }
+
+    private CompletableFuture<Void> notConfigurable() {
+        return CompletableFuture.failedFuture(
+                new MembershipException(node.self() + " is not among these replicas, or its replica is closed"));
     }
 
     private String notRunning() {
@@ -207,8 +213,7 @@ final class GossipGroup implements MultiMasterGroup {
     public synchronized CompletableFuture<Void> configure(ReplicaRoster roster) {
         Optional<ReplicaFile> offered = ReplicaFile.of(node.self(), roster);
         if (offered.isEmpty() || closed) {
-            return CompletableFuture.failedFuture(
-                    new MembershipException(node.self() + " is not among these replicas, or its replica is closed"));
+            return notConfigurable();
         }
         try {
             if (running.isEmpty()) {
@@ -222,8 +227,20 @@ final class GossipGroup implements MultiMasterGroup {
     }
 
     @Override
-    public CompletableFuture<Void> handOver(Duration timeout) {
-        return running.map(loop -> loop.handOver(timeout)).orElse(CompletableFuture.completedFuture(null));
+    public synchronized CompletableFuture<Void> handOver(ReplicaRoster roster, Duration timeout) {
+        Optional<ReplicaFile> offered = ReplicaFile.of(node.self(), roster);
+        if (offered.isEmpty() || closed) {
+            return notConfigurable();
+        }
+        // A replica that has no origin yet, or one that was fenced earlier, has nothing that the others would take.
+        return joinedVersion() < offered.get().self().joined()
+                ? CompletableFuture.completedFuture(null)
+                : running.orElseThrow().handOver(offered.get(), timeout);
+    }
+
+    @Override
+    public synchronized long joinedVersion() {
+        return running.map(loop -> loop.self().joined()).orElse(-1L);
     }
 
     @Override

@@ -43,11 +43,18 @@ record GossipThreads(
     }
 
     private static ExecutorService uploads(String node) {
-        return new ThreadPoolExecutor(READER_THREADS, READER_THREADS, 0, TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_WAITING_UPLOADS), daemons(node + "-gossip-upload"),
+        return new ThreadPoolExecutor(
+                READER_THREADS,
+                READER_THREADS,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(MAX_WAITING_UPLOADS),
+                daemons(node + "-gossip-upload"),
                 (task, pool) -> {
-                    throw new RejectedExecutionException(pool.isShutdown() ? node + " is stopping"
-                            : MAX_WAITING_UPLOADS + " checkpoint requests already wait on " + node);
+                    throw new RejectedExecutionException(
+                            pool.isShutdown()
+                                    ? node + " is stopping"
+                                    : MAX_WAITING_UPLOADS + " checkpoint requests already wait on " + node);
                 });
     }
 

@@ -21,6 +21,10 @@ record GroupFiles(Path root, UUID group) {
         return directory().resolve("log");
     }
 
+    Path handedOver(long version) {
+        return directory().resolve("handed-over-" + version);
+    }
+
     Path left() {
         return root.resolve(group + ".left");
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 /** Appends to and reads a replica's log on other threads, and reports the results to the core. The event loop owns it. */
 final class LogWorker {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long STALL_SECONDS = 5;
 
     private final ReplicaLog log;
     private final GossipReplica core;
@@ -27,6 +28,7 @@ final class LogWorker {
 
     private Optional<String> diskFull = Optional.empty();
     private long retryNanos;
+    private long beganNanos;
 
     /** @param loop runs a task on the event loop, and stops the replica if the task throws */
     LogWorker(ReplicaLog log, GossipReplica core, GossipThreads threads, Executor loop) {
@@ -45,6 +47,13 @@ final class LogWorker {
         return diskFull;
     }
 
+    /** Returns a message while an append is overdue. */
+    Optional<String> stall(long nowNanos) {
+        return !appending.isDone() && nowNanos - beganNanos > TimeUnit.SECONDS.toNanos(STALL_SECONDS)
+                ? Optional.of("the disk has not synced the log for more than " + STALL_SECONDS + " s")
+                : Optional.empty();
+    }
+
     /** Completes when no thread appends. */
     CompletableFuture<Void> idle() {
         return appending;
@@ -59,6 +68,7 @@ final class LogWorker {
     void persist(Action.Persist persist) {
         unwritten = Optional.empty();
         persisting = true;
+        beganNanos = System.nanoTime();
         appending = CompletableFuture.runAsync(() -> append(persist), threads.disk());
     }
 

@@ -18,8 +18,7 @@ import io.quorate.wal.merge.VersionVector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,14 +54,12 @@ final class ReplicaLoop {
     private final AtomicLong inboundBytes = new AtomicLong();
     private final AtomicBoolean tickQueued = new AtomicBoolean();
 
-    /** Synced batches that are not applied yet, in causal order. */
-    private final Deque<WriteBatch> delivered = new ArrayDeque<>();
-
     private StoredKeys keys;
+    private ClockGuard clock;
+    private boolean halted;
     private boolean settleQueued;
     private boolean collecting;
     private long durableVersion;
-    private Optional<String> clockProblem = Optional.empty();
     private Optional<String> snapshotProblem = Optional.empty();
     private volatile Optional<String> stopped = Optional.empty();
     private volatile Published published;
@@ -80,19 +77,25 @@ final class ReplicaLoop {
         this.core =
                 new GossipReplica(self, file.replicas(), replicaLog.state(), checkpoint, ReplicationSettings.DEFAULT);
         core.checkpointed(checkpoint);
+        this.clock = new ClockGuard(keys.state());
+        core.admitOnly(batch -> parts.store().diskFull().isEmpty() && clock.admits(batch));
         this.durableVersion =
                 replicaLog.state().replicas().map(ReplicaSet::version).orElse(-1L);
         this.loop = new EventLoop(parts.threads().loops());
         this.writes = new ClientWrites(self, core);
         this.disk = new LogWorker(replicaLog, core, parts.threads(), this::post);
         this.links = new ReplicaLinks(parts, file, name);
-        this.handover = new Handover(self, core);
+        this.handover = new Handover(self, core, parts.files());
         this.fetch = new SnapshotFetch(parts);
         publish();
     }
 
     Published published() {
         return published;
+    }
+
+    Origin self() {
+        return self;
     }
 
     long logBytes() {
@@ -142,6 +145,7 @@ final class ReplicaLoop {
             writes.abandon(published.applied().get(self), why);
             rejectQueued();
             conditions.failAll(unavailable());
+            handover.failAll(unavailable());
             publish();
         }
     }
@@ -170,7 +174,7 @@ final class ReplicaLoop {
             inboundBytes.addAndGet(-sizeBytes);
             links.learn(delivery);
             if (core.replicas().contains(packet.from())) {
-                keys.state().observeClock(packet.from(), packet.clockMillis(), System.currentTimeMillis());
+                clock.heard(packet.from(), packet.clockMillis());
             }
             core.receive(packet.from(), packet.messages());
         });
@@ -182,6 +186,7 @@ final class ReplicaLoop {
                 tickQueued.set(false);
                 long now = System.nanoTime();
                 core.tick(TimeUnit.NANOSECONDS.toMillis(now));
+                handover.check(TimeUnit.NANOSECONDS.toMillis(now), durableVersion);
                 writes.expire(keys.applied().get(self), now);
                 collecting = collecting && keys.collect(core.stable());
                 disk.tick(now);
@@ -232,28 +237,44 @@ final class ReplicaLoop {
                     "replica " + self + " was removed, and its node added again"));
         }
         return await(
-                () -> {
-                    links.learn(offered.addresses());
-                    core.configure(offered.replicas());
-                },
+                () -> adopt(offered),
                 () -> durableVersion >= offered.replicas().version(),
                 CONFIGURE_TIMEOUT,
                 () -> new MembershipException(
                         MembershipException.Fate.INDETERMINATE, name + " has not stored the new replica set yet"));
     }
 
-    CompletableFuture<Void> handOver(Duration timeout) {
-        return await(() -> handover.begin(timeout), handover::isComplete, timeout, () -> {
-            handover.giveUp();
-            return new MembershipException("no other replica has all writes of " + name
-                    + "; start or reconnect the others, or stop this node to give those writes up");
-        });
+    private void adopt(ReplicaFile offered) {
+        links.learn(offered.addresses());
+        core.configure(offered.replicas());
+    }
+
+    CompletableFuture<Void> handOver(ReplicaFile offered, Duration timeout) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        post(
+                () -> {
+                    adopt(offered);
+                    handover.begin(offered.replicas().version(), timeout, done);
+                },
+                () -> {
+                    if (halted) {
+                        done.complete(null); // Its log is not to be trusted, so it has nothing to hand over.
+                    } else {
+                        done.completeExceptionally(
+                                new MembershipException(
+                                        unavailable().getMessage()
+                                                + "; restart the node to keep the writes that only it has, or stop it to give them up"));
+                    }
+                });
+        return done;
     }
 
     private void settle() {
+        VersionVector before = keys.applied();
         takeWrites();
         perform();
-        if (applyDelivered()) {
+        if (keys.applied() != before) {
+            keys.flush();
             core.applied(keys.applied());
             takeWrites();
             perform();
@@ -268,51 +289,29 @@ final class ReplicaLoop {
         Optional<Rejected> refusal = refusal();
         if (refusal.isPresent()) {
             writes.rejectQueued(refusal.get());
-        } else if (!disk.isPersisting()) {
+        } else if (!disk.isPersisting()
+                && writes.hasQueued()
+                && (clock.mayPrepare() || core.peers().isEmpty())) {
             writes.propose(keys);
         }
     }
 
     /** An overloaded core only delays writes. */
     private Optional<Rejected> refusal() {
-        if (handover.refusesWrites()) {
-            return Optional.of(new Rejected(RejectReason.UNAVAILABLE, name + " is being removed from the shard"));
-        }
         return core.refusal()
                 .filter(refusal -> refusal != WriteRefusal.OVERLOADED)
                 .map(WriteRefusal::explanation)
                 .or(() -> stopped)
+                .or(handover::refusal)
+                .or(() -> disk.stall(System.nanoTime()))
                 .map(why -> new Rejected(RejectReason.UNAVAILABLE, name + ": " + why))
                 .or(() -> disk.diskFull()
                         .or(parts.store()::diskFull)
                         .map(why -> new Rejected(RejectReason.DISK_FULL, why)));
     }
 
-    /** A batch from a clock that is too far ahead waits, and so does what depends on it. The others pass it. */
-    private boolean applyDelivered() {
-        VersionVector before = keys.applied();
-        long now = System.currentTimeMillis();
-        clockProblem = Optional.empty();
-        for (int left = stopped.isEmpty() ? delivered.size() : 0; left > 0; left--) {
-            WriteBatch batch = delivered.remove();
-            long delay = batch.origin().equals(self)
-                    ? 0
-                    : keys.state().delayMillis(batch.writes().get(batch.writes().size() - 1), now);
-            if (delay <= 0 && keys.isNext(batch)) {
-                keys.apply(batch);
-            } else {
-                delivered.add(batch);
-                if (clockProblem.isEmpty()) {
-                    clockProblem = Optional.of("writes of " + batch.origin() + " wait for " + delay
-                            + " ms, because their timestamps are ahead of this node's clock; correct the clocks");
-                }
-            }
-        }
-        keys.flush();
-        return keys.applied() != before;
-    }
-
     private void perform() {
+        List<WriteBatch> delivered = new ArrayList<>();
         for (Action action : stopped.isEmpty() ? core.takeActions() : List.<Action>of()) {
             if (action instanceof Action.Persist persist) {
                 disk.persist(persist);
@@ -331,11 +330,13 @@ final class ReplicaLoop {
                 log.info("[{}] replicas={} version={}", name, change.replicas().replicas(), durableVersion);
             } else if (action instanceof Action.Halt halt) {
                 log.error("[{}] {}", name, halt.reason());
+                halted = true;
                 stop(halt.reason());
             } else {
                 throw new AssertionError("unhandled: " + action);
             }
         }
+        delivered.forEach(keys::apply);
     }
 
     private void fetch(Action.FetchSnapshot request) {
@@ -369,7 +370,7 @@ final class ReplicaLoop {
             throw new UncheckedIOException(e.getMessage(), e);
         }
         keys = new StoredKeys(parts.store(), parts.policy());
-        delivered.clear();
+        clock = new ClockGuard(keys.state());
         snapshotProblem = Optional.empty();
         core.snapshotInstalled(vector);
         core.checkpointed(vector);
@@ -381,7 +382,10 @@ final class ReplicaLoop {
         if (snapshotProblem.isPresent() && applied.covers(Published.known(core))) {
             snapshotProblem = Optional.empty();
         }
-        Optional<String> problem = stopped.or(disk::diskFull).or(() -> clockProblem);
+        Optional<String> problem = stopped.or(disk::diskFull)
+                .or(() -> disk.stall(System.nanoTime()))
+                .or(handover::refusal)
+                .or(clock::problem);
         published = Published.of(core, links.file(), applied, fetch.receivedBytes(), problem.or(() -> snapshotProblem));
     }
 

@@ -35,6 +35,10 @@ final class SnapshotFetch {
     }
 
     CompletableFuture<Fetched> start(String address) {
+        Optional<String> full = parts.store().diskFull();
+        if (full.isPresent()) {
+            return CompletableFuture.failedFuture(new IOException(full.get()));
+        }
         Path directory = parts.files().newIncoming();
         CheckpointDownload started = new CheckpointDownload(
                 parts.files().group(), request -> parts.transport().call(address, request, CALL_TIMEOUT), directory);

@@ -26,6 +26,7 @@ final class StoredKeys implements KeyStore {
     private final KeyedState state;
     private Map<Bytes, Optional<Bytes>> changes = new HashMap<>();
     private long changedBytes;
+    private long readBytes;
 
     /** Includes the changes that are not flushed yet. */
     private VersionVector applied;
@@ -70,7 +71,14 @@ final class StoredKeys implements KeyStore {
     @Override
     public Optional<Bytes> get(Bytes key) {
         Optional<Bytes> changed = changes.get(key);
-        return changed != null ? changed : view.get(key);
+        Optional<Bytes> value = changed != null ? changed : view.get(key);
+        readBytes += value.orElse(Bytes.EMPTY).length();
+        return value;
+    }
+
+    /** Returns the size of all values that {@link #get} has returned. */
+    long readBytes() {
+        return readBytes;
     }
 
     @Override
@@ -91,7 +99,7 @@ final class StoredKeys implements KeyStore {
     }
 
     /** Returns true if all that a batch depends on is applied. */
-    boolean isNext(WriteBatch batch) {
+    private boolean isNext(WriteBatch batch) {
         return applied.get(batch.origin()) == batch.first() - 1 && applied.covers(batch.seen());
     }
 

@@ -77,6 +77,7 @@ final class AntiEntropy {
 
     private boolean hasOverdueWrites(PeerView peer, long nowMillis) {
         return nowMillis - peer.heardMillis < settings.timeoutMillis()
+                && nowMillis >= peer.nextPullMillis
                 && peer.overdue.dots().stream()
                         .anyMatch(dot -> !log.accepted().covers(dot) && !flowing.contains(dot.origin()));
     }
@@ -119,17 +120,19 @@ final class AntiEntropy {
     }
 
     /** Takes a range. A late one is still used if there is room, so that repair also progresses on a very slow link. */
-    void received(PeerView from, Message.Range answer) {
+    void received(PeerView from, Message.Range answer, long nowMillis) {
         boolean awaited = phase == Phase.PULLING && answer.id() == pullId && source.orElseThrow() == from;
         if (awaited || !isFrozen() && log.hasRoomForPeers()) {
             for (WriteBatch batch : answer.range().batches()) {
-                if (log.isNext(batch)) {
+                if (!log.admits(batch)) {
+                    from.nextPullMillis = nowMillis + settings.timeoutMillis();
+                } else if (log.isNext(batch)) {
                     log.accept(batch);
                 }
             }
         }
         if (awaited) {
-            phase = answer.range().more() ? Phase.CONTINUING : Phase.IDLE;
+            phase = answer.range().more() && nowMillis >= from.nextPullMillis ? Phase.CONTINUING : Phase.IDLE;
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Takes batches from their arrival to their application: each once, and after all that it depends on. The order of acceptance is the
@@ -24,6 +25,7 @@ final class CausalLog {
 
     private List<StoredItem> unwritten = new ArrayList<>();
     private List<StoredItem> writing = List.of();
+    private Predicate<WriteBatch> admission = batch -> true;
     private long heldBytes;
     private long pendingBytes;
     private VersionVector accepted;
@@ -61,6 +63,14 @@ final class CausalLog {
 
     boolean isIdle() {
         return pendingBytes == 0;
+    }
+
+    void admitOnly(Predicate<WriteBatch> wanted) {
+        admission = wanted;
+    }
+
+    boolean admits(WriteBatch batch) {
+        return admission.test(batch);
     }
 
     boolean isNext(WriteBatch batch) {

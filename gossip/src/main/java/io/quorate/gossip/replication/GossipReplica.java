@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * One replica of a multi-master shard, as a pure state machine for one thread at a time. The caller reports any number of events and then
@@ -80,6 +81,11 @@ public final class GossipReplica {
         checkOwnWrites("the checkpoint", checkpoint.get(self), stored.durable());
     }
 
+    /** Limits which batches of peers are taken. A refused one stays in the peers' logs, and is asked for again later. */
+    public void admitOnly(Predicate<WriteBatch> admission) {
+        log.admitOnly(admission);
+    }
+
     /** Tells the time of a monotonic clock. Call it at least once per exchange period. */
     public void tick(long monotonicMillis) {
         nowMillis = monotonicMillis;
@@ -118,14 +124,14 @@ public final class GossipReplica {
                 peer.heard(status, self, nowMillis);
             }
         } else if (message instanceof Message.Push push) {
-            push.batches().forEach(this::pushed);
+            push.batches().stream().filter(log::admits).forEach(this::pushed);
         } else if (message instanceof Message.Pull pull) {
             if (!peer.reading) {
                 peer.reading = true;
                 actions.add(new Action.ReadRange(peer.origin, pull.id(), pull.have(), settings.rangeBytes()));
             }
         } else if (message instanceof Message.Range range) {
-            antiEntropy.received(peer, range);
+            antiEntropy.received(peer, range, nowMillis);
             peer.statusDue = true;
         } else if (message instanceof Message.Reconfigure change) {
             configure(change.replicas());
@@ -253,7 +259,7 @@ public final class GossipReplica {
         }
     }
 
-    /** Reports the oldest checkpoint that a restart may use. The log is collected up to it, as far as its writes are stable. */
+    /** Reports the oldest checkpoint that a restart may use. The log is collected up to it, as far as all replicas have it. */
     public void checkpointed(VersionVector oldestKept) {
         checkpoint = oldestKept;
     }
@@ -311,7 +317,11 @@ public final class GossipReplica {
             stable = stable.join(frontier);
             actions.add(new Action.Stable(stable));
         }
-        VersionVector collectable = stable.meet(checkpoint);
+        // The log does not wait for the frontier, which stands still while a full disk keeps the peers' writes out.
+        VersionVector collectable = checkpoint.meet(log.durable());
+        for (PeerView peer : peers.values()) {
+            collectable = collectable.meet(peer.version == replicas.version() ? peer.durable : VersionVector.EMPTY);
+        }
         if (!floor.covers(collectable)) {
             floor = floor.join(collectable);
             log.mark(marker());

@@ -22,6 +22,9 @@ final class PeerView {
     /** A new replica may take writes once it has applied this. */
     Optional<VersionVector> joinTarget = Optional.empty();
 
+    /** No range is asked for earlier, because the last one held a batch that was not admitted. */
+    long nextPullMillis = Long.MIN_VALUE;
+
     boolean statusDue;
     boolean reading;
 

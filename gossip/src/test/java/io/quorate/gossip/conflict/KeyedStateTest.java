@@ -99,16 +99,18 @@ class KeyedStateTest {
     @Test
     void aReplicaThatIsAheadOfMostPeersRefusesWritesUntilItsClockIsCorrected() {
         Origin third = new KeyedReplica(3, "lww").origin;
-        a.state.observeClock(b.origin, a.nowMillis - DAY_MILLIS, a.nowMillis);
-        a.state.observeClock(third, a.nowMillis, a.nowMillis);
+        a.state.observeClock(b.origin, a.nowMillis - DAY_MILLIS);
+        a.state.observeClock(third, a.nowMillis);
         a.write(put("one slow peer does not matter"));
         a.nowMillis += DAY_MILLIS;
-        a.state.observeClock(b.origin, b.nowMillis, a.nowMillis);
-        a.state.observeClock(third, b.nowMillis, a.nowMillis);
         assertRefused(a, put("x"), Reason.CLOCK_DRIFT, "ahead of 2 of the 2 replicas");
         a.nowMillis -= DAY_MILLIS;
         a.write(put("corrected"));
         assertThat(a.values(KEY)).containsExactly("corrected");
+
+        a.nowMillis += DAY_MILLIS;
+        a.state.tick(61_000);
+        a.write(put("old readings do not count"));
     }
 
     @Test

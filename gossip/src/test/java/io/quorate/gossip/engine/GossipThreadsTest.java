@@ -15,9 +15,11 @@ class GossipThreadsTest {
         GossipThreads threads = GossipThreads.create("n1");
         CompletableFuture<Void> slowDisk = new CompletableFuture<>();
         try {
-            assertThatThrownBy(() -> IntStream.range(0, 1000).forEach(i -> threads.uploads().execute(slowDisk::join)))
+            assertThatThrownBy(() -> IntStream.range(0, 1000)
+                            .forEach(i -> threads.uploads().execute(slowDisk::join)))
                     .hasMessage("64 checkpoint requests already wait on n1");
-            assertThat(threads.readers().submit(() -> "range").get(1, TimeUnit.MINUTES)).isEqualTo("range");
+            assertThat(threads.readers().submit(() -> "range").get(1, TimeUnit.MINUTES))
+                    .isEqualTo("range");
         } finally {
             slowDisk.complete(null);
             threads.shutdown();

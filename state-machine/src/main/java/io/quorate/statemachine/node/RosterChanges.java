@@ -129,7 +129,7 @@ final class RosterChanges {
                 throw e;
             }
             progress.accept(peer.id().node() + " still has the replica that was removed earlier; deleting it");
-            calls.call(peer, "shard.close", DescriptorJson.write(shard), STEP);
+            delete(peer, roster.joined().get(peer));
             open(peer, roster);
         }
         announce(roster, roster.peers());
@@ -173,38 +173,50 @@ final class RosterChanges {
 
     /** @param known the node's replica, or the node as the cluster knows it if it has none */
     void remove(Peer known) {
-        NodeId node = known.id().node();
-        ReplicaRoster before = decide(arguments());
-        if (before.joined().size() > 1) {
-            before.on(node).ifPresent(leaving -> handOver(leaving, before));
-        }
-        ReplicaRoster after = decide(arguments().put("remove", node.value()));
+        long deadline = calls.deadline();
+        calls.eventually(deadline, "removal of " + known.id().node(), () -> {
+            ReplicaRoster before = decide(arguments());
+            Optional<Peer> leaving = before.on(known.id().node());
+            ShardMembers seen = new ShardMembers(
+                    shard.shard(), shard.generation(), before.joined().keySet());
+            if (leaving.isPresent()
+                    && condition.scope() != MemberCondition.Scope.GENERATION
+                    && !seen.equals(condition.expected())) {
+                throw MemberCondition.changed(condition.expected(), seen);
+            }
+            try {
+                remove(leaving.orElse(known), before, deadline);
+            } catch (AdminException e) {
+                throw MemberCondition.retried(e);
+            }
+            return ClusterCalls.none();
+        });
+    }
+
+    /** The removal is conditional on the version, because two replicas that leave at once may each hand over to the other. */
+    private void remove(Peer leaving, ReplicaRoster before, long deadline) {
+        NodeId node = leaving.id().node();
+        boolean down = before.on(node).isPresent()
+                && before.joined().size() > 1
+                && !new RosterHandover(calls, shard, before, leaving).attempt(deadline);
+        ReplicaRoster after = decide(arguments().put("remove", node.value()).put("version", before.version()));
         announce(after, after.peers());
+        if (down) {
+            progress.accept(leaving.id() + " is down; writes that no other replica has are lost");
+            return;
+        }
         try {
-            ObjectNode close = DescriptorJson.write(shard);
-            calls.callChecked(before.on(node).orElse(known), "shard.close", close, STEP);
+            delete(leaving, after.version());
         } catch (AdminException e) {
             progress.accept(
                     "the data of shard " + shard.shard() + " on " + node + " was not deleted: " + e.getMessage());
         }
     }
 
-    /** The removal fences the replica, so writes that only it has would be lost. */
-    private void handOver(Peer leaving, ReplicaRoster roster) {
-        long deadline = calls.deadline();
-        Duration timeout = ClusterCalls.ofOneCall(ClusterCalls.remaining(deadline));
+    /** Deletes a node's replica, unless that version of the roster or a later one has added it. */
+    private void delete(Peer peer, long version) {
         ObjectNode arguments =
-                arguments().put("peer", leaving.id().toString()).put("timeoutMillis", Math.max(1, timeout.toMillis()));
-        boolean serves = calls.statusOf(shard.shard(), leaving)
-                .filter(status ->
-                        status.path("self").asText().equals(leaving.id().toString()))
-                .filter(status -> ClusterCalls.members(status).contains(leaving))
-                .isPresent();
-        if (serves) {
-            configure(leaving, roster);
-            calls.call(leaving, AdminProtocol.HAND_OVER, arguments, timeout.plus(STEP));
-        } else {
-            progress.accept(leaving.id() + " does not serve the shard; writes that no other replica has are lost");
-        }
+                DescriptorJson.write(shard).put("peer", peer.id().toString()).put("joinedBefore", version);
+        calls.callChecked(peer, AdminProtocol.ROSTER_DROP, arguments, STEP);
     }
 }

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -32,7 +37,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -170,6 +177,72 @@ class GossipShardTest {
         write(ALL, 100, WriteConcern.ALL);
         awaitConverged(ALL, 1300);
         assertThat(admin.digests(CARTS)).containsOnlyKeys(ALL);
+    }
+
+    @Test
+    void aStalledReplicaRejectsWhatExceedsItsQueueAndKeepsTheRest() {
+        CompletableFuture<Void> stalled = new CompletableFuture<>();
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        LogRecord first = LogRecord.sessionless(EntryKind.USER, new MergeCommand.Increment(KEY, 1).encode());
+        Bytes put = new MergeCommand.Put(Bytes.utf8("large"), Bytes.wrap(new byte[1 << 19]), Optional.empty()).encode();
+        List<CompletableFuture<AppendOutcome>> queued = new ArrayList<>();
+        try {
+            // The listener runs on the replica's event loop.
+            replica("n1").appendAll(List.of(first), WriteConcern.ONE, TIMEOUT, (position, outcome) -> {
+                stalled.complete(null);
+                resumed.join();
+            });
+            stalled.join();
+            for (int i = 0; i < 128; i++) {
+                queued.add(replica("n1").append(LogRecord.sessionless(EntryKind.USER, put), WriteConcern.ALL, TIMEOUT));
+            }
+            assertThat(increment("n1", WriteConcern.ONE, TIMEOUT).getNow(null))
+                    .isInstanceOfSatisfying(
+                            Rejected.class, full -> assertThat(full.reason()).isEqualTo(RejectReason.QUEUE_FULL));
+            write(List.of("n2", "n3"), 10, WriteConcern.MAJORITY);
+        } finally {
+            resumed.complete(null);
+        }
+
+        queued.forEach(outcome -> assertThat(outcome.join()).isInstanceOf(Committed.class));
+        write(ALL, 1, WriteConcern.ALL);
+        awaitConverged(ALL, 24);
+    }
+
+    @Test
+    void theStepsOfAnOutdatedRemovalAreRefused() {
+        admin.removePeer(CARTS, new NodeId("n3"));
+        admin.addPeer(CARTS, nodes.address("n3"), true);
+        write(ALL, 1, WriteConcern.ONE);
+        ObjectNode outdated = DescriptorJson.write(admin.find(CARTS))
+                .put("remove", "n3")
+                .put("version", 0)
+                .put("joinedBefore", 1);
+        String leader = admin.leader(MetadataShard.ID).path("address").asText();
+
+        try (AdminClient client = new AdminClient(Optional.empty())) {
+            assertThatThrownBy(() -> client.call(leader, AdminProtocol.ROSTER_CHANGE, outdated, TIMEOUT))
+                    .hasMessageContaining("changed during the handover");
+            assertThatThrownBy(() -> client.call(nodes.address("n3"), AdminProtocol.ROSTER_DROP, outdated, TIMEOUT))
+                    .hasMessageContaining("added to the shard again");
+        }
+        awaitConverged(ALL, 3);
+    }
+
+    @Test
+    void twoReplicasLeaveAtOnceOnlyWhenTheThirdHasTheirWrites() throws IOException {
+        nodes.stop("n3");
+        write(List.of("n1", "n2"), 50, WriteConcern.MAJORITY);
+
+        List<CompletableFuture<Void>> removals = Stream.of("n1", "n2")
+                .map(name -> CompletableFuture.runAsync(
+                        () -> admin.removePeer(CARTS, new NodeId(name)), task -> new Thread(task).start()))
+                .toList();
+        CompletableFuture.anyOf(removals.get(0), removals.get(1)).join();
+        nodes.start("n3");
+        removals.forEach(CompletableFuture::join);
+
+        awaitConverged(List.of("n3"), 100);
     }
 
     private boolean isStable(String name) {

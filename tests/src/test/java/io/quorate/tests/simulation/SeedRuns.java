@@ -86,10 +86,12 @@ public final class SeedRuns {
     }
 
     /** Requires that one of the first seeds breaks a rule in a model with a planted bug, and passes in the model without it. */
-    public static void assertFindsBug(Consumer<Simulator> withBug, Consumer<Simulator> withoutBug, Enum<?> rule, int maxSeeds) {
+    public static void assertFindsBug(
+            Consumer<Simulator> withBug, Consumer<Simulator> withoutBug, Enum<?> rule, int maxSeeds) {
         long seed = LongStream.range(0, maxSeeds)
                 .filter(candidate -> failureOf(withBug, new Simulator(candidate))
-                        .filter(failure -> failure instanceof RuleViolation broken && broken.rule().equals(rule.name()))
+                        .filter(failure -> failure instanceof RuleViolation broken
+                                && broken.rule().equals(rule.name()))
                         .isPresent())
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("none of " + maxSeeds + " seeds breaks " + rule));

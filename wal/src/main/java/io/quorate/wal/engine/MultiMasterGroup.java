@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 /**
  * One replica of a shard in which every replica takes writes: the counterpart of {@link ConsensusGroup} for an engine without a leader
  * or a total order. Such an engine also interprets the commands, because it has to resolve their conflicts. Thread-safe; only {@link
- * #query}, {@link #digest} and {@link #checkpoint} block.
+ * #query}, {@link #digest} and {@link #checkpoint} block, and changes of the roster wait for a replica that is being opened.
  */
 public interface MultiMasterGroup {
     /** Receives the outcome of each command of a {@link #write} once, on any thread. Must not block. */
@@ -82,8 +82,14 @@ public interface MultiMasterGroup {
      */
     CompletableFuture<Void> configure(ReplicaRoster roster);
 
-    /** Refuses writes for a while before a removal, and completes when another replica has all that this one has. */
-    CompletableFuture<Void> handOver(Duration timeout);
+    /**
+     * Prepares this replica's removal from a roster. It completes when another replica has all that this one has; from then on, this one
+     * refuses writes until it learns of a newer roster.
+     */
+    CompletableFuture<Void> handOver(ReplicaRoster roster, Duration timeout);
+
+    /** Returns the version of the roster that added this replica, or -1 while it waits to be added. */
+    long joinedVersion();
 
     /** Returns true if no write waits for its outcome. */
     boolean isIdle();

@@ -92,6 +92,10 @@ public final class RosterOperations {
         }
         Optional<Peer> leaving = Optional.ofNullable(arguments.path("remove").textValue())
                 .flatMap(node -> roster.on(DescriptorJson.parse(() -> new NodeId(node))));
+        if (leaving.isPresent() && arguments.path("version").asLong(roster.version()) != roster.version()) {
+            throw new AdminException(
+                    AdminProtocol.MEMBERS_CHANGED, "the replicas of shard " + shard + " changed during the handover");
+        }
         if (leaving.isPresent() && roster.joined().size() == 1) {
             throw new AdminException(
                     "REFUSED", "that is the last replica of shard " + shard + "; use 'quorate shards remove'");

@@ -52,6 +52,9 @@ public final class AdminProtocol {
     /** The operation by which a replica of a gossip shard passes its writes on before it is removed. */
     public static final String HAND_OVER = "roster.handOver";
 
+    /** {@code {descriptor's fields, peer, joinedBefore}}: deletes a gossip replica that an earlier version of the roster added. */
+    public static final String ROSTER_DROP = "roster.drop";
+
     /** Returns the refusal of whatever needs a leader or a total order. */
     public static AdminException needsLeader(ShardId shard) {
         return new AdminException(

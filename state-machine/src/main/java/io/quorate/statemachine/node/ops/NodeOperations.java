@@ -14,7 +14,6 @@ import io.quorate.statemachine.cluster.controller.SkipOperations;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
-import io.quorate.statemachine.cluster.metadata.RosterJson;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.AdminBinding;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
@@ -29,7 +28,6 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
-import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateStoreException;
@@ -39,7 +37,6 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.Lsn;
@@ -155,11 +152,12 @@ public final class NodeOperations implements AdminHandler {
         changes.put(
                 AdminProtocol.ROSTER_CHANGE,
                 arguments -> RosterOperations.change(new MetadataShard(metadata()), arguments));
+        ReplicaOperations replicas = new ReplicaOperations(this::shardsOfMeant, this::closeShard);
+        changes.put(AdminProtocol.ROSTER_PUT, arguments -> await("change of replicas", replicas.configure(arguments)));
         changes.put(
-                AdminProtocol.ROSTER_PUT,
-                arguments -> onGroup(arguments, group -> group.configure(RosterJson.read(arguments.path("roster")))));
-        changes.put(
-                AdminProtocol.HAND_OVER, arguments -> onGroup(arguments, group -> group.handOver(timeout(arguments))));
+                AdminProtocol.HAND_OVER,
+                arguments -> await("handover", replicas.handOver(arguments, timeout(arguments))));
+        changes.put(AdminProtocol.ROSTER_DROP, replicas::drop);
         changes.put("checkpoint", this::checkpoint);
     }
 
@@ -308,17 +306,6 @@ public final class NodeOperations implements AdminHandler {
 
     private SkipOperations skips() {
         return new SkipOperations(new MetadataShard(metadata()));
-    }
-
-    private JsonNode onGroup(JsonNode arguments, Function<MultiMasterGroup, CompletableFuture<Void>> change) {
-        checkMeant(arguments);
-        if (replica(arguments) instanceof MultiMasterReplica replica
-                && replica.descriptor().generation().value()
-                        == arguments.path("generation").asLong()) {
-            await("change of replicas", change.apply(replica.group()));
-            return DescriptorJson.object();
-        }
-        throw new AdminException("UNKNOWN_SHARD", "this node has another shard of that name");
     }
 
     /** Returns a replica for an operation that needs a total order. */

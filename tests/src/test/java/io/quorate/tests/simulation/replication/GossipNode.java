@@ -92,8 +92,18 @@ final class GossipNode {
                 .forEach(state::apply);
         core = new GossipReplica(origin, addedBy, stored, checkpoint.applied, cluster.settings);
         core.checkpointed(checkpoint.applied);
+        core.admitOnly(this::admits);
         lastPrepared = core.lastProposed();
         tick();
+    }
+
+    private boolean admits(WriteBatch batch) {
+        boolean early =
+                state.rules.delayMillis(batch.writes().get(batch.writes().size() - 1), clock()) > 0;
+        if (early) {
+            simulator.count(GossipMilestone.HELD_FOR_ITS_CLOCK);
+        }
+        return !early;
     }
 
     void crash() {
@@ -154,6 +164,7 @@ final class GossipNode {
             }
             return false;
         }
+        state.rules.tick(simulator.now());
         List<Bytes> writes = new ArrayList<>();
         for (MergeCommand command : commands) {
             Dot dot = new Dot(origin, lastPrepared + writes.size() + 1);
@@ -225,7 +236,8 @@ final class GossipNode {
                 host,
                 to.host,
                 () -> to.post(() -> {
-                    to.state.rules.observeClock(origin, sent, to.clock());
+                    to.state.rules.tick(simulator.now());
+                    to.state.rules.observeClock(origin, sent);
                     to.core.receive(origin, send.messages());
                 }));
     }
@@ -252,25 +264,13 @@ final class GossipNode {
     }
 
     private void applyNext() {
-        long delay = 0;
-        for (int most = simulator.between(1, 8); most > 0 && delay == 0 && !toApply.isEmpty(); most--) {
-            WriteBatch batch = toApply.peek();
-            delay = batch.origin().equals(origin)
-                    ? 0
-                    : Math.max(
-                            0,
-                            state.rules.delayMillis(
-                                    batch.writes().get(batch.writes().size() - 1), clock()));
-            if (delay == 0) {
-                state.apply(toApply.remove());
-            } else {
-                simulator.count(GossipMilestone.HELD_FOR_ITS_CLOCK);
-            }
+        for (int most = simulator.between(1, 8); most > 0 && !toApply.isEmpty(); most--) {
+            state.apply(toApply.remove());
         }
         VersionVector applied = state.applied;
         post(() -> core.applied(applied));
         if (!toApply.isEmpty()) {
-            process.after(Math.min(delay, 100) + simulator.between(0, maxLagMillis), this::applyNext);
+            process.after(simulator.between(0, maxLagMillis), this::applyNext);
         }
     }
 

@@ -137,4 +137,44 @@ class GossipScenariosTest {
         assertThatThrownBy(() -> simulator.runFor(1_000))
                 .hasMessageContaining("has 1 writes of " + a.origin + ", but its own log has only 0");
     }
+
+    @Test
+    void writesFromADayAheadHoldUpNoOtherReplicaEvenAfterARestart() {
+        cluster.network.isolate(c.host);
+        simulator.runFor(61_000);
+        c.clockOffsetMillis = 86_400_000;
+        for (int i = 0; i < 10; i++) {
+            write(c, new MergeCommand.Put(X, Bytes.wrap(new byte[5_000])));
+        }
+        cluster.network.mendAll();
+        simulator.runFor(5_000);
+        a.crash();
+        a.start();
+
+        write(a, new MergeCommand.Put(KEY, Y));
+        assertThat(a.core.acknowledged(WriteConcern.ALL)).isOne();
+        assertThat(a.state.get(X)).isEmpty();
+
+        a.clockOffsetMillis = c.clockOffsetMillis;
+        simulator.runFor(5_000);
+        assertThat(a.state.applied.get(c.origin)).isEqualTo(10);
+    }
+
+    @Test
+    void aReplicaThatAdmitsNothingStillCollectsItsLogOnceTheDeadOneIsRemoved() {
+        c.crash();
+        write(a, new MergeCommand.Put(X, X));
+        a.core.admitOnly(batch -> false);
+        write(b, new MergeCommand.Put(Y, Y));
+        simulator.runFor(10_000);
+        assertThat(a.stored.floor().isEmpty()).isTrue();
+
+        cluster.remove(c);
+        simulator.runFor(10_000);
+        assertThat(a.stored.floor().get(a.origin)).isOne();
+        assertThat(a.onDisk().get(b.origin)).isZero();
+
+        a.core.admitOnly(batch -> true);
+        cluster.healAndCheck();
+    }
 }

@@ -1,0 +1,269 @@
+package io.quorate.gossip.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.gossip.conflict.KeyedState;
+import io.quorate.gossip.conflict.MemoryKeyStore;
+import io.quorate.gossip.replication.Message;
+import io.quorate.gossip.replication.ReplicaSet;
+import io.quorate.gossip.replication.WriteBatch;
+import io.quorate.gossip.storage.ReplicaLog;
+import io.quorate.gossip.wire.ReplicationPacket;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.Generation;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.io.Directory;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.merge.ConflictPolicy;
+import io.quorate.wal.merge.Dot;
+import io.quorate.wal.merge.MergeCommand;
+import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.VersionVector;
+import io.quorate.wal.segment.LogIdentity;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One replica with its real threads and log. The test speaks for its peers B and C. */
+class ReplicaLoopTest {
+
+    private static final Origin A = new Origin(PeerId.parse("a.0000000000000001"), 0);
+    private static final Origin B = new Origin(PeerId.parse("b.0000000000000002"), 0);
+    private static final Origin C = new Origin(PeerId.parse("c.0000000000000003"), 0);
+    private static final Map<Origin, String> ADDRESSES = Map.of(A, "a:1", B, "b:1", C, "c:1");
+    private static final ReplicaFile ALL = new ReplicaFile(A, new ReplicaSet(0, List.of(A, B, C)), ADDRESSES);
+    private static final ReplicaFile WITHOUT_C =
+            new ReplicaFile(A, ALL.replicas().without(C), ADDRESSES);
+    private static final ShardDescriptor SHARD = new ShardDescriptor(
+            ClusterId.parse("00000000-0000-4000-8000-000000000001"),
+            new ShardId("carts"),
+            Generation.FIRST,
+            "kv",
+            1,
+            false,
+            List.of(new Peer(A.peer(), "a:1", Role.VOTER)),
+            Consensus.GOSSIP);
+    private static final ConflictPolicy POLICY = ConflictPolicy.of(Map.of());
+    private static final Bytes PUT = new MergeCommand.Put(Bytes.utf8("key"), Bytes.utf8("value")).encode();
+    private static final VersionVector FIRST_OF_A = VersionVector.of(new Dot(A, 1));
+    private static final Duration LONG = Duration.ofMinutes(1);
+    private static final long DAY_MILLIS = 86_400_000;
+
+    private final GossipThreads threads = GossipThreads.create("a");
+
+    @TempDir
+    private Path directory;
+
+    private FakeNode node;
+    private ReplicaLoop loop;
+
+    @BeforeEach
+    void start() throws IOException {
+        open();
+        report(B, VersionVector.EMPTY);
+    }
+
+    private void open() throws IOException {
+        GroupFiles files = new GroupFiles(directory, SHARD.groupId());
+        files.begin(ALL);
+        node = new FakeNode();
+        LogIdentity identity = new LogIdentity(SHARD.cluster(), SHARD.shard(), SHARD.generation());
+        loop = new ReplicaLoop(
+                new GroupParts(SHARD, POLICY, node, node, threads, files),
+                ALL,
+                ReplicaLog.open(Directory.onDisk(files.log()), identity, A, ReplicaLog.LIMITS));
+        repeat(loop::tick);
+    }
+
+    private void close() throws IOException {
+        loop.stop().join();
+        loop.closeLog();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        close();
+        threads.shutdown();
+    }
+
+    private void repeat(Runnable task) {
+        threads.timer().scheduleWithFixedDelay(task, 0, 5, TimeUnit.MILLISECONDS);
+    }
+
+    private void receive(Origin from, long clockMillis, Message... messages) {
+        loop.receive(
+                new Delivery(
+                        ADDRESSES.get(from),
+                        new ReplicationPacket(
+                                SHARD.shard(), SHARD.generation(), from, A, List.of(messages), clockMillis)),
+                1);
+    }
+
+    private void report(Origin from, VersionVector has) {
+        receive(from, System.currentTimeMillis(), new Message.Status(0, true, VersionVector.EMPTY, has, has, has));
+    }
+
+    private void pushFromC(long aheadMillis) {
+        MemoryKeyStore empty = new MemoryKeyStore();
+        long now = System.currentTimeMillis() + aheadMillis;
+        Bytes write = new KeyedState(POLICY, Optional.empty(), empty)
+                .prepare(empty, PUT, new Dot(C, 1), VersionVector.EMPTY, now);
+        receive(C, now, new Message.Push(List.of(new WriteBatch(C, 1, VersionVector.EMPTY, List.of(write)))));
+    }
+
+    /** Returns the outcome of the last command. */
+    private CompletableFuture<AppendOutcome> write(List<Bytes> commands, WriteConcern concern) {
+        CompletableFuture<AppendOutcome> last = new CompletableFuture<>();
+        loop.write(
+                new ClientWrites.Request(commands, concern, System.nanoTime() + LONG.toNanos(), (position, outcome) -> {
+                    if (position == commands.size() - 1) {
+                        last.complete(outcome);
+                    }
+                }));
+        return last;
+    }
+
+    private CompletableFuture<AppendOutcome> put() {
+        return write(List.of(PUT), WriteConcern.ONE);
+    }
+
+    private void assertTakesAWrite() {
+        assertThat(put().join()).isInstanceOf(Committed.class);
+    }
+
+    private static void assertRejected(CompletableFuture<AppendOutcome> write, RejectReason reason, String text) {
+        assertThat(write.join()).isInstanceOf(Rejected.class).asString().contains(reason.name(), text);
+    }
+
+    @Test
+    void aHandoverDoesNotTrustAReportFromBeforeItBegan() {
+        assertTakesAWrite();
+        report(B, FIRST_OF_A);
+
+        assertThatThrownBy(loop.handOver(ALL, Duration.ofMillis(100))::join)
+                .hasMessageContaining("no other replica has confirmed");
+        assertTakesAWrite();
+    }
+
+    @Test
+    void aHandoverDoesNotWaitForLaterWritesOfOthersAndHoldsUntilTheReplicasChange() throws IOException {
+        assertTakesAWrite();
+        CompletableFuture<Void> handover = loop.handOver(ALL, LONG);
+        pushFromC(0);
+        loop.awaitApplied(VersionVector.of(new Dot(C, 1)), LONG).join();
+        repeat(() -> report(B, FIRST_OF_A));
+        handover.join();
+
+        close();
+        start();
+        assertRejected(put(), RejectReason.UNAVAILABLE, "being removed");
+
+        loop.configure(WITHOUT_C).join();
+        assertThatThrownBy(loop.handOver(ALL, LONG)::join).hasMessageContaining("the replicas changed");
+        assertTakesAWrite();
+    }
+
+    @Test
+    void aHaltedReplicaCanBeRemoved() {
+        report(B, FIRST_OF_A);
+        assertThatThrownBy(loop.awaitApplied(FIRST_OF_A, LONG)::join).hasMessageContaining("Remove this replica");
+
+        assertThat(loop.handOver(ALL, LONG)).succeedsWithin(LONG);
+    }
+
+    @Test
+    void aPeersWriteFromADayAheadIsNotAppliedByARestart() throws IOException {
+        pushFromC(DAY_MILLIS);
+        assertTakesAWrite();
+        assertThat(loop.published().progress().problem().orElseThrow()).contains("timestamps are ahead");
+
+        close();
+        start();
+        assertTakesAWrite();
+    }
+
+    @Test
+    void theFirstWriteAfterAStartWaitsForAPeersClock() throws IOException {
+        close();
+        open();
+        CompletableFuture<AppendOutcome> first = put();
+        loop.configure(ALL).join();
+        receive(B, System.currentTimeMillis() - DAY_MILLIS);
+
+        assertRejected(first, RejectReason.UNAVAILABLE, "clock is ahead");
+    }
+
+    @Test
+    void theDiskReserveKeepsOutTheWritesOfClientsAndPeersButNotANewReplicaSet() {
+        node.diskFull = Optional.of("little is left");
+        pushFromC(0);
+        assertRejected(put(), RejectReason.DISK_FULL, "little is left");
+        loop.configure(WITHOUT_C).join();
+
+        node.diskFull = Optional.empty();
+        assertTakesAWrite();
+        assertThat(loop.published().applied()).isEqualTo(FIRST_OF_A);
+    }
+
+    @Test
+    void smallUpdatesOfLargeMapsAreAppliedInBoundedSteps() {
+        for (int bytes : List.of(1 << 19, 1)) {
+            Map<Bytes, Bytes> field = Map.of(Bytes.utf8("field" + bytes), Bytes.wrap(new byte[bytes]));
+            List<Bytes> updates = IntStream.range(0, 20)
+                    .mapToObj(i -> new MergeCommand.UpdateMap(Bytes.utf8("map" + i), field, List.of()).encode())
+                    .toList();
+            assertThat(write(updates, WriteConcern.ONE).join()).isInstanceOf(Committed.class);
+        }
+
+        assertThat(node.largestWriteBytes).isLessThan(6 << 20);
+    }
+
+    @Test
+    void aQuorumThatARemovalMadeImpossibleIsNotAnsweredAsMet() {
+        CompletableFuture<AppendOutcome> write = write(List.of(PUT), WriteConcern.quorum(3));
+        loop.awaitApplied(FIRST_OF_A, LONG).join();
+        report(B, FIRST_OF_A);
+        loop.configure(WITHOUT_C).join();
+        loop.stop();
+
+        assertThat(((Committed) write.join()).missing()).containsExactly("c");
+    }
+
+    @Test
+    @Tag("integration")
+    void aReplicaWhoseDiskHangsSendsClientsElsewhere() {
+        assertTakesAWrite();
+        CompletableFuture<Void> recovered = new CompletableFuture<>();
+        try {
+            IntStream.range(0, 64).forEach(i -> threads.disk().execute(recovered::join));
+            put();
+            assertThat(loop.awaitApplied(VersionVector.of(new Dot(A, 2)), Duration.ZERO)).failsWithin(LONG);
+
+            assertRejected(put(), RejectReason.UNAVAILABLE, "has not synced");
+        } finally {
+            recovered.complete(null);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.quorate.statemachine.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.RosterJson;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ops.MembersOperations;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ReplicaRoster;
+import java.time.Duration;
+import java.util.List;
+
+/** Makes sure that the other replicas of a gossip shard have the writes of one that is to be removed, unless its node is down. Blocking. */
+final class RosterHandover {
+
+    private final ClusterCalls calls;
+    private final ShardDescriptor shard;
+    private final ReplicaRoster roster;
+    private final Peer leaving;
+
+    RosterHandover(ClusterCalls calls, ShardDescriptor shard, ReplicaRoster roster, Peer leaving) {
+        this.calls = calls;
+        this.shard = shard;
+        this.roster = roster;
+        this.leaving = leaving;
+    }
+
+    /** Makes one attempt. Returns false if the node is down, so that nothing can be handed over. */
+    boolean attempt(long deadline) {
+        Peer survivor = roster.peers().stream()
+                .filter(peer -> !peer.equals(leaving) && hasJoined(peer))
+                .findFirst()
+                .orElseThrow(() -> new AdminException(
+                        "BEHIND",
+                        "no replica of shard " + shard.shard() + " other than "
+                                + leaving.id().node()
+                                + " answers and has caught up, so the removal could lose the shard"));
+        if (answers()) {
+            handOver(ClusterCalls.ofOneCall(ClusterCalls.remaining(deadline)));
+            return true;
+        }
+        if (mayBeAlive(survivor)) {
+            throw new AdminException(
+                    "BEHIND",
+                    leaving.id() + " does not answer at " + leaving.address() + ", but "
+                            + survivor.id().node()
+                            + " does not consider it dead; it may hold writes that no other replica has");
+        }
+        return false;
+    }
+
+    private boolean hasJoined(Peer peer) {
+        return calls
+                .statusOf(shard.shard(), peer)
+                .filter(status -> status.path("self").asText().equals(peer.id().toString()))
+                .stream()
+                .flatMap(status -> ClusterCalls.members(status).stream())
+                .anyMatch(member -> member.id().equals(peer.id()));
+    }
+
+    private boolean answers() {
+        try {
+            JsonNode hello = calls.call(leaving, "hello", ClusterCalls.none(), ClusterCalls.STEP);
+            return hello.path("peer").asText().equals(leaving.id().toString());
+        } catch (AdminException unreachable) {
+            return false;
+        }
+    }
+
+    /** One failed call proves little: the node may be pausing, or only this caller may be cut off from it. */
+    private boolean mayBeAlive(Peer observer) {
+        try {
+            return MembersOperations.ask(calls, List.of(observer.address())).members().stream()
+                    .anyMatch(status -> status.member().id().equals(leaving.id())
+                            && status.member().isLive());
+        } catch (AdminException noViewYet) {
+            return true;
+        }
+    }
+
+    private void handOver(Duration timeout) {
+        ObjectNode arguments = ClusterCalls.none()
+                .put("shard", shard.shard().value())
+                .put("generation", shard.generation().value())
+                .put("peer", leaving.id().toString())
+                .put("timeoutMillis", Math.max(1, timeout.toMillis()))
+                .set("roster", RosterJson.write(roster));
+        try {
+            calls.call(leaving, AdminProtocol.HAND_OVER, arguments, timeout.plus(ClusterCalls.STEP));
+        } catch (AdminException e) {
+            // A node whose addition was interrupted may have no replica.
+            if (!e.error().equals("UNKNOWN_SHARD")) {
+                throw e;
+            }
+        }
+    }
+}
