@@ -138,6 +138,11 @@ final class GossipGroup implements MultiMasterGroup {
     }
 
     @Override
+    public Optional<ReplicaRoster> roster() {
+        return running.map(loop -> loop.published().roster());
+    }
+
+    @Override
     public void write(List<Bytes> commands, WriteConcern concern, Duration timeout, Outcomes outcomes) {
         // The answer that names the missing replicas must reach the client before its own deadline.
         long early = Math.min(timeout.toNanos() / 4, TimeUnit.MILLISECONDS.toNanos(250));

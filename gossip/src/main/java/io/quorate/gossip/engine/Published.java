@@ -2,15 +2,18 @@ package io.quorate.gossip.engine;
 
 import io.quorate.gossip.replication.GossipReplica;
 import io.quorate.gossip.replication.PeerProgress;
+import io.quorate.gossip.replication.ReplicaSet;
 import io.quorate.gossip.replication.WriteRefusal;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.wal.engine.MultiMasterGroup.Progress;
+import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What other threads see of a replica.
@@ -19,7 +22,14 @@ import java.util.Optional;
  * @param unshipped the own writes that no other replica has confirmed
  * @param silentMillis the longest time since another replica was heard from
  */
-record Published(Progress progress, VersionVector applied, long unstable, long unshipped, long silentMillis) {
+record Published(
+        Progress progress,
+        VersionVector applied,
+        long unstable,
+        long unshipped,
+        long silentMillis,
+        ReplicaSet replicas,
+        ReplicaFile file) {
     static Published of(
             GossipReplica core, ReplicaFile file, VersionVector applied, long receivedBytes, Optional<String> problem) {
         long shipped = core.peers().isEmpty() ? core.lastProposed() : 0;
@@ -34,7 +44,19 @@ record Published(Progress progress, VersionVector applied, long unstable, long u
         long known = known(core).count();
         Progress progress = new Progress(peers, applied.count(), known, receivedBytes, problem.or(() -> removed));
         long unstable = applied.count() - core.stable().count();
-        return new Published(progress, applied, unstable, core.lastProposed() - shipped, silentMillis);
+        return new Published(
+                progress, applied, unstable, core.lastProposed() - shipped, silentMillis, core.replicas(), file);
+    }
+
+    ReplicaRoster roster() {
+        return new ReplicaRoster(
+                replicas.version(),
+                replicas.replicas().stream()
+                        .filter(file.addresses()::containsKey)
+                        .collect(Collectors.toMap(
+                                replica -> new Peer(
+                                        replica.peer(), file.addresses().get(replica), Role.VOTER),
+                                Origin::joined)));
     }
 
     /** Returns the writes that some replica is known to have on disk. */

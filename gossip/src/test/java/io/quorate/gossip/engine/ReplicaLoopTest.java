@@ -181,6 +181,10 @@ class ReplicaLoopTest {
         assertRejected(put(), RejectReason.UNAVAILABLE, "being removed");
 
         loop.configure(WITHOUT_C).join();
+        assertThat(ReplicaFile.of(A.peer(), loop.published().roster())
+                        .orElseThrow()
+                        .replicas())
+                .isEqualTo(WITHOUT_C.replicas());
         assertThatThrownBy(loop.handOver(ALL, LONG)::join).hasMessageContaining("the replicas changed");
         assertTakesAWrite();
     }
@@ -259,7 +263,8 @@ class ReplicaLoopTest {
         try {
             IntStream.range(0, 64).forEach(i -> threads.disk().execute(recovered::join));
             put();
-            assertThat(loop.awaitApplied(VersionVector.of(new Dot(A, 2)), Duration.ZERO)).failsWithin(LONG);
+            assertThat(loop.awaitApplied(VersionVector.of(new Dot(A, 2)), Duration.ZERO))
+                    .failsWithin(LONG);
 
             assertRejected(put(), RejectReason.UNAVAILABLE, "has not synced");
         } finally {

@@ -51,6 +51,9 @@ public interface MultiMasterGroup {
 
     Progress progress();
 
+    /** Returns the roster in force here, without new replicas whose address is not known yet; empty while this one waits to be added. */
+    Optional<ReplicaRoster> roster();
+
     /**
      * Logs and applies commands in their order. A command that is sent twice is applied twice. The LSN of a {@code Committed} outcome is
      * the command's sequence number at this replica, and {@code missing} names the replicas that had not confirmed it at the timeout.
