@@ -76,6 +76,11 @@ final class ClientWrites {
         return bytes.get();
     }
 
+    /** Returns true if a write may be waiting for other replicas. */
+    boolean needsPeers() {
+        return logged.size() > (logged.containsKey(WriteConcern.ONE) ? 1 : 0);
+    }
+
     boolean hasQueued() {
         return !requests.isEmpty();
     }

@@ -48,6 +48,7 @@ final class ReplicaLoop {
     private final ClientWrites writes;
     private final LogWorker disk;
     private final ReplicaLinks links;
+    private final PushBuffer pushes;
     private final Handover handover;
     private final SnapshotFetch fetch;
     private final LoopConditions conditions = new LoopConditions();
@@ -85,6 +86,7 @@ final class ReplicaLoop {
         this.writes = new ClientWrites(self, core);
         this.disk = new LogWorker(replicaLog, core, parts.threads(), this::post);
         this.links = new ReplicaLinks(parts, file, name);
+        this.pushes = new PushBuffer(links::send, this::settleAfter, System.nanoTime());
         this.handover = new Handover(self, core, parts.files());
         this.fetch = new SnapshotFetch(parts);
         publish();
@@ -124,6 +126,10 @@ final class ReplicaLoop {
                 });
             }
         });
+    }
+
+    private void settleAfter(long nanos) {
+        parts.threads().timer().schedule(() -> post(() -> {}), nanos, TimeUnit.NANOSECONDS);
     }
 
     private boolean guarded(Runnable task) {
@@ -316,7 +322,7 @@ final class ReplicaLoop {
             if (action instanceof Action.Persist persist) {
                 disk.persist(persist);
             } else if (action instanceof Action.Send send) {
-                links.send(send);
+                pushes.send(send);
             } else if (action instanceof Action.Deliver deliver) {
                 delivered.addAll(deliver.batches());
             } else if (action instanceof Action.ReadRange request) {
@@ -336,6 +342,7 @@ final class ReplicaLoop {
                 throw new AssertionError("unhandled: " + action);
             }
         }
+        pushes.release(writes.needsPeers(), System.nanoTime());
         delivered.forEach(keys::apply);
     }
 
@@ -393,6 +400,7 @@ final class ReplicaLoop {
     CompletableFuture<Void> stop() {
         CompletableFuture<Void> idle = new CompletableFuture<>();
         loop.post(() -> {
+            guarded(pushes::flush);
             stop("the shard is closed on this node");
             disk.idle().whenComplete((nothing, failure) -> idle.complete(null));
         });
