@@ -26,6 +26,7 @@ import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.recovery.LogSalvage;
 import io.quorate.wal.transfer.CheckpointSender.Described;
 import java.io.IOException;
 import java.time.Duration;
@@ -259,6 +260,11 @@ final class PaxosGroup implements ConsensusGroup {
         }
         return entry.map(whole ->
                 new ChosenEntry(prefix.get().epoch(), index, prefix.get().payloadOf(whole)));
+    }
+
+    @Override
+    public LogSalvage salvage() throws IOException {
+        return PaxosSalvage.of(runner.progress(), epoch(), disk, this::prefixAt);
     }
 
     private Optional<Entry> stored(long index) {

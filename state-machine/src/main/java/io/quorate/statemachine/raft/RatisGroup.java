@@ -12,6 +12,7 @@ import io.quorate.statemachine.raft.replication.RaftContext;
 import io.quorate.statemachine.raft.replication.Senders;
 import io.quorate.statemachine.raft.replication.UnreadableLog;
 import io.quorate.statemachine.raft.storage.PurgedSegments;
+import io.quorate.statemachine.raft.storage.RaftLogMerge;
 import io.quorate.statemachine.raft.sync.MustReopenException;
 import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.raft.sync.SyncFailedException;
@@ -29,6 +30,7 @@ import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.engine.Proposal;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.recovery.LogSalvage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -260,6 +262,12 @@ final class RatisGroup implements ConsensusGroup {
     @Override
     public Optional<ChosenEntry> read(long index) throws IOException {
         return Optional.ofNullable(view.log().get(index)).map(RatisStateMachineAdapter::chosen);
+    }
+
+    @Override
+    public LogSalvage salvage() throws IOException {
+        return new RaftLogMerge(
+                RaftLogMerge.extentOf(view.log(), context.state().checkpoints().newest()), this::read);
     }
 
     /** A witness first asks the voters how far its checkpoint may go. */

@@ -2,6 +2,7 @@ package io.quorate.wal.engine;
 
 import io.quorate.topology.Peer;
 import io.quorate.wal.log.Membership;
+import io.quorate.wal.recovery.LogSalvage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -114,4 +115,9 @@ public interface ConsensusGroup {
 
     /** Sends at once what the engine holds back from followers, because a caller waits for it. */
     default void hurry() {}
+
+    /** Returns this replica's log as it is now, for the recovery from a lost majority. May block. */
+    default LogSalvage salvage() throws IOException {
+        throw new IOException("this engine cannot recover from a lost majority");
+    }
 }
