@@ -10,6 +10,9 @@ public record Generation(long value) implements Comparable<Generation> {
     /** The first life of a shard. */
     public static final Generation FIRST = new Generation(1);
 
+    /** What a recovery from a lost majority adds. Creating a shard again adds 1, so the two never yield the same generation. */
+    private static final long RECOVERY_STEP = 1_000_000;
+
     public Generation {
         if (value < 1) {
             throw new IllegalArgumentException("generation < 1: " + value);
@@ -19,6 +22,16 @@ public record Generation(long value) implements Comparable<Generation> {
     /** The life behind this one. */
     public Generation next() {
         return new Generation(Math.addExact(value, 1));
+    }
+
+    /** Returns the generation in which the shard continues after a recovery from a lost majority. */
+    public Generation recovered() {
+        return new Generation(Math.addExact(value, RECOVERY_STEP));
+    }
+
+    /** Returns this generation without its recoveries. It changes only when the shard is created again. */
+    public Generation created() {
+        return new Generation((value - 1) % RECOVERY_STEP + 1);
     }
 
     @Override

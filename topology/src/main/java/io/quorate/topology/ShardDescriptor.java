@@ -121,6 +121,11 @@ public record ShardDescriptor(
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns the id under which the chunks of its striped objects are stored. A recovery from a lost majority does not change it. */
+    public UUID chunkGroupId() {
+        return groupId(cluster, shard, generation.created());
+    }
+
     /** Those of the first members that vote, in their order. */
     public List<Peer> voters() {
         return peers.stream().filter(p -> p.role().votes()).toList();

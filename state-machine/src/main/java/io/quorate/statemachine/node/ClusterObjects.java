@@ -37,6 +37,7 @@ public final class ClusterObjects implements AutoCloseable {
     private final ClusterCalls calls;
     private final ShardId shard;
     private final UUID group;
+    private final UUID chunkGroup;
     private final GrpcChunkNodes nodes;
 
     ClusterObjects(ClusterCalls calls, Optional<TlsFiles> tls, ShardId shard) {
@@ -45,6 +46,7 @@ public final class ClusterObjects implements AutoCloseable {
         JsonNode leader = calls.leader(shard, calls.deadline());
         ShardDescriptor descriptor = DescriptorJson.readDescriptor(leader.path("descriptor"));
         this.group = descriptor.groupId();
+        this.chunkGroup = descriptor.chunkGroupId();
         Map<NodeId, ChunkHost> hosts = ChunkHosts.ask(calls);
         this.nodes = new GrpcChunkNodes(descriptor::cluster, () -> hosts, tls);
     }
@@ -81,7 +83,7 @@ public final class ClusterObjects implements AutoCloseable {
     private final class Log implements ObjectLog {
         @Override
         public UUID group() {
-            return group;
+            return chunkGroup;
         }
 
         @Override

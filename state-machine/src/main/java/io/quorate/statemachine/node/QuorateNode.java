@@ -16,6 +16,7 @@ import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.ModuleHost;
 import io.quorate.statemachine.node.ops.NodeOperations;
 import io.quorate.statemachine.node.ops.PreloadOperations;
+import io.quorate.statemachine.node.ops.RecoveryOperations;
 import io.quorate.statemachine.node.watch.AddressRecords;
 import io.quorate.statemachine.node.watch.CertificateWatch;
 import io.quorate.statemachine.node.watch.ChunkHosts;
@@ -201,6 +202,7 @@ public final class QuorateNode implements AutoCloseable {
                 new Self(),
                 operations,
                 new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()));
+        modules.attach(new RecoveryOperations(chunks));
         this.nodes = new AdminClient(config.tls());
         this.reconciler = new ShardReconciler(nodes);
         this.standing = new StandingWatch(identity().peer(), config.address(), run, config.tls(), System::nanoTime);

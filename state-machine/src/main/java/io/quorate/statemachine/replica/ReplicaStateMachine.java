@@ -24,6 +24,7 @@ import io.quorate.wal.stripe.StripedObjects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Applies committed batches to a store through the user's function. Many batches may be gathered before one {@link #commit}
@@ -311,5 +312,17 @@ public final class ReplicaStateMachine {
         store.write(batch, position);
         journal.committed(List.copyOf(journaled), position.lsn(), system.need());
         begin();
+    }
+
+    /**
+     * Makes the store the first state of the group that continues this log after a lost majority, at that group's first term and index.
+     * Nothing may be applied with this object afterwards.
+     */
+    public void continueIn(UUID group, long term, long index) {
+        commit();
+        system.followed().recovered(group, position.lsn());
+        system.slots().invalidateAll();
+        StoredSystem.drain(system, batch);
+        store.write(batch, new Position(position.lsn(), term, index, position.clusterTimeMillis()));
     }
 }

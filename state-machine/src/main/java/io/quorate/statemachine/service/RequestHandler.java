@@ -166,7 +166,8 @@ final class RequestHandler {
             return new Target(
                     Optional.empty(),
                     RejectReason.UNKNOWN_SHARD,
-                    "shard " + id + " is another one by now: it was removed and created anew, with group " + present
+                    "shard " + id + " is another one by now: it was removed and created anew,"
+                            + " or recovered from a lost majority, with group " + present
                             + "; the request is for group " + life.get());
         }
         if (isTooOldFor(shard.get())) {

@@ -21,7 +21,7 @@ public record ShardObjects(HostedShard shard) implements ObjectLog {
 
     @Override
     public UUID group() {
-        return shard.descriptor().groupId();
+        return shard.descriptor().chunkGroupId();
     }
 
     @Override

@@ -341,6 +341,18 @@ public final class FollowedLog {
         changed = true;
     }
 
+    /** Starts a timeline after a recovery from a lost majority. A standby writes no entries of its own, so it keeps its history. */
+    public void recovered(UUID group, Lsn last) {
+        if (!standby) {
+            if (history.life() >= LogHistory.MOST) {
+                throw new IllegalStateException("this log has " + LogHistory.MOST + " timelines, which is the limit");
+            }
+            history = history.promoted(group, last, false);
+            lastChecksum = 0;
+        }
+        changed = true;
+    }
+
     /**
      * Carries out a record of kind {@link EntryKind#DEMOTE}, which takes no LSN: what a standby has of this log stays the whole of it.
      *

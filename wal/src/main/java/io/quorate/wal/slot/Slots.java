@@ -122,8 +122,12 @@ public final class Slots {
         if (slot.condition() == Condition.INVALIDATED) {
             return operation == SlotCommand.Operation.INVALIDATE
                     ? ApplyResult.OK
-                    : ApplyResult.refusal("slot " + slot.name() + " held back more than " + slot.maxBytes()
-                            + " bytes and was invalidated: drop it, and begin anew from a copy of the state");
+                    : ApplyResult.refusal(
+                            "slot " + slot.name()
+                                    + (slot.maxBytes() > 0
+                                            ? " held back more than " + slot.maxBytes() + " bytes, or"
+                                            : "")
+                                    + " lost its log in 'quorate recover', and was invalidated: drop it, and begin anew from a copy of the state");
         }
         return switch (operation) {
             case CONFIRM -> confirm(slot, command.lsn(), now);
@@ -153,6 +157,11 @@ public final class Slots {
             byName.clear();
             changed(Lsn.ZERO);
         }
+    }
+
+    /** Invalidates them all, because their readers may have seen entries that a recovery has lost. */
+    public void invalidateAll() {
+        all().forEach(slot -> put(slot.in(Condition.INVALIDATED), new Lsn(since)));
     }
 
     private ApplyResult put(Slot slot, Lsn now) {

@@ -312,7 +312,7 @@ final class LeaderSearch {
         // where a member answers, addresses and TLS are right, and others are down
         return "; no leader was found: " + String.join("; ", unreachable)
                 + (served
-                        ? ""
+                        ? "; if a majority is permanently lost, see 'quorate recover --help'"
                         : ". Are these the addresses of the nodes, do the nodes run, and do TLS settings agree?");
     }
 

@@ -150,7 +150,8 @@ public final class NodeRemoval {
         throw new AdminException(
                 "NO_LEADER",
                 "shard " + shard
-                        + " has no leader that answers, so nobody can say who its members are; bring it back, or remove"
+                        + " has no leader that answers, so nobody can say who its members are; bring it back,"
+                        + " run 'quorate recover' if its majority is permanently lost, or remove"
                         + " it with 'quorate shards remove " + shard + "'");
     }
 

@@ -3,7 +3,9 @@ package io.quorate.statemachine.cluster.metadata;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
@@ -21,6 +23,7 @@ import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The shard that holds the cluster: JSON documents under {@code node/NAME}, {@code shard/NAME}, {@code route/NAME} and {@code cluster}, changed by
@@ -88,13 +92,19 @@ public final class MetadataShard {
         }
     }
 
-    /** Consensus groups of all shards that there are, as of now, this one's among them. */
+    /** Chunk groups of all shards that there are, as of now, this one's among them. */
     public Set<UUID> groups() {
-        Set<UUID> groups = new HashSet<>(Set.of(shard.descriptor().groupId()));
+        Set<UUID> groups = new HashSet<>(Set.of(shard.descriptor().chunkGroupId()));
         for (ObjectNode document : list(ShardRecord.PREFIX).values()) {
             ShardRecord record = ShardRecord.read(document);
+            if (record.descriptor().shard().equals(ID)
+                    && !record.descriptor()
+                            .generation()
+                            .equals(shard.descriptor().generation())) {
+                throw new AdminException("BEHIND", "the metadata may lack shards until 'quorate recover' has finished");
+            }
             if (record.state() != ShardRecord.State.REMOVED) {
-                groups.add(record.descriptor().groupId());
+                groups.add(record.descriptor().chunkGroupId());
             }
         }
         return groups;
@@ -114,10 +124,24 @@ public final class MetadataShard {
         return newest[0];
     }
 
+    /** Returns the documents whose key begins with the prefix, in a copy of this shard's state. */
+    public static List<ObjectNode> listIn(StateView state, String prefix) {
+        List<ObjectNode> found = new ArrayList<>();
+        scan(
+                query -> KvResult.decode(new KvApplication().query(query.encode(), state)),
+                prefix,
+                entry -> found.add(parse(entry.value())));
+        return found;
+    }
+
     private void scan(String prefix, Consumer<KvEntry> each) {
+        scan(this::query, prefix, each);
+    }
+
+    private static void scan(Function<KvQuery, KvResult> source, String prefix, Consumer<KvEntry> each) {
         Optional<KvQuery.Range> rest = Optional.of(KvQuery.prefix(Bytes.utf8(prefix)));
         while (rest.isPresent()) {
-            KvResult.Page page = (KvResult.Page) query(rest.get());
+            KvResult.Page page = (KvResult.Page) source.apply(rest.get());
             page.entries().forEach(each);
             KvQuery.Range range = rest.get();
             rest = page.next().map(range::continueAt);

@@ -304,7 +304,11 @@ public final class ClusterCalls implements AutoCloseable {
             silent.append(silent.isEmpty() ? ": " : "; ").append(problem);
         });
         return new AdminException(
-                "NO_LEADER", "shard " + shard + " has no leader that can be reached, asked " + asked + silent);
+                "NO_LEADER",
+                "shard " + shard + " has no leader that can be reached, asked " + asked + silent
+                        + (walk.silent().isEmpty()
+                                ? ""
+                                : "; if a majority is permanently lost, see 'quorate recover --help'"));
     }
 
     /** What the nodes that can be found say is wrong with a shard. */

@@ -79,6 +79,10 @@ final class HostDirectory {
         return new FirstState(preloaded.resolve(group.toString()));
     }
 
+    Path recovery() {
+        return shardFiles.resolve("RECOVERY");
+    }
+
     Path marks(UUID group) {
         return shardFiles.resolve(group + ".marks");
     }

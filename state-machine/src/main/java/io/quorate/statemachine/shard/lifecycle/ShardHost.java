@@ -87,7 +87,13 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.preloads = new PreloadTable(settings, directory, disk);
         this.lives = new ShardLives(
                 settings, directory, new AdmittedGroups(this::checkNotRefused, engines::of), preloads, this::serve);
-        this.alone = new SoleProcess(settings, lives, peers, addresses, transport.forEngine(AddressExchange.PROTOCOL));
+        this.alone = new SoleProcess(
+                settings,
+                new RecoveryFile(directory.recovery()),
+                lives,
+                peers,
+                addresses,
+                transport.forEngine(AddressExchange.PROTOCOL));
     }
 
     /**
@@ -317,6 +323,10 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     HostDirectory directory() {
         return directory;
+    }
+
+    SoleProcess soleProcess() {
+        return alone;
     }
 
     ShardLives lives() {

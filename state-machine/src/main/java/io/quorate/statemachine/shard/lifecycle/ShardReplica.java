@@ -92,7 +92,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         this.committed = committed;
         this.system = new SystemAppends(state, appends);
         ColdEntries cold = new ColdEntries(
-                descriptor.groupId(),
+                descriptor.chunkGroupId(),
                 () -> state.facts().objects(),
                 shared.chunks(),
                 shared.executors().cold());

@@ -37,6 +37,7 @@ final class SoleProcess implements AddressExchange.Owner {
     private static final Duration GREETING = Duration.ofSeconds(1);
 
     private final HostSettings config;
+    private final RecoveryFile recovery;
     private final ShardLives lives;
     private final GrpcPeerCalls peers;
     private final IdentityWatch identity;
@@ -47,11 +48,13 @@ final class SoleProcess implements AddressExchange.Owner {
 
     SoleProcess(
             HostSettings config,
+            RecoveryFile recovery,
             ShardLives lives,
             GrpcPeerCalls peers,
             AddressBook addresses,
             PeerTransport transport) {
         this.config = config;
+        this.recovery = recovery;
         this.lives = lives;
         this.peers = peers;
         this.identity = new IdentityWatch(config.self(), new SecureRandom().nextLong(), this::members, peers);
@@ -75,8 +78,11 @@ final class SoleProcess implements AddressExchange.Owner {
         CompletableFuture<Optional<String>> objection =
                 exchange.isPresent() ? exchange.get().open(now) : CompletableFuture.completedFuture(Optional.empty());
         try {
-            Optional<String> refused = identity.checkAlone(GREETING).or(objection::join);
+            Optional<String> refused = recovery.lost().contains(config.self())
+                    ? Optional.of(identity.declaredLost())
+                    : identity.checkAlone(GREETING).or(objection::join);
             if (refused.isPresent()) {
+                rememberIfLost(refused.get());
                 throw new DataDirectoryException(
                         DataDirectoryException.Problem.IN_USE, config.dataDirectory() + ": " + refused.get());
             }
@@ -135,6 +141,26 @@ final class SoleProcess implements AddressExchange.Owner {
         ClosingGroups.begin(lives.served().replicas().stream()
                 .map(replica -> (Runnable) () -> close(replica.descriptor()))
                 .toList());
+        rememberIfLost(why);
+    }
+
+    /** Keeps a lost peer out of service after a restart, when it may reach no survivor. */
+    private void rememberIfLost(String why) {
+        try {
+            if (why.equals(identity.declaredLost())) {
+                recovery.write(Set.of(config.self()), "");
+            }
+        } catch (IOException e) {
+            log.error("[{}] cannot record that it was declared lost", config.self(), e);
+        }
+    }
+
+    RecoveryFile recovery() {
+        return recovery;
+    }
+
+    CompletableFuture<Boolean> answers(Peer peer) {
+        return identity.answers(peer);
     }
 
     private void close(ShardDescriptor shard) {
@@ -159,6 +185,7 @@ final class SoleProcess implements AddressExchange.Owner {
 
     /** Answers a greeting, or who asks who is here. */
     CompletableFuture<long[]> answer(PeerMessage.Call call) {
-        return GrpcPeerCalls.present(identity, call);
+        return GrpcPeerCalls.present(identity, call)
+                .thenApply(answer -> GrpcPeerCalls.refuseLost(recovery.lost(), call, answer));
     }
 }

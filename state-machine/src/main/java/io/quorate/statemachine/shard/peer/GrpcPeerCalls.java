@@ -5,6 +5,7 @@ import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
@@ -84,6 +85,9 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
     private static final long GREETS = 1;
 
     private static final long ASKS = 0;
+
+    /** Refuses a greeting. Earlier builds stop too, but report a second process. */
+    private static final long DECLARED_LOST = 2;
 
     private static final UUID NO_GROUP = new UUID(0, 0);
 
@@ -169,7 +173,8 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
     @Override
     public CompletableFuture<IdentityWatch.Answer> greet(String address, IdentityWatch.Life self) {
         return call(address, presence(self, GREETS), timeout)
-                .thenApply(answer -> new IdentityWatch.Answer(life(answer[0], answer[1]), answer[2] != 0));
+                .thenApply(answer -> new IdentityWatch.Answer(
+                        life(answer[0], answer[1]), answer[2] != 0, answer[2] == DECLARED_LOST));
     }
 
     @Override
@@ -194,6 +199,14 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
                 : CompletableFuture.completedFuture(new IdentityWatch.Answer(identity.life(), false));
         return answer.thenApply(
                 it -> new long[] {it.there().incarnation().value(), it.there().start(), it.refused() ? 1 : 0});
+    }
+
+    /** Turns the answer to a greeting into a refusal if the caller was declared lost. */
+    public static long[] refuseLost(Set<PeerId> lost, PeerMessage.Call call, long[] answer) {
+        long caller = call.group().getMostSignificantBits();
+        return lost.stream().anyMatch(peer -> peer.incarnation().value() == caller)
+                ? new long[] {answer[0], answer[1], DECLARED_LOST}
+                : answer;
     }
 
     /** A node that was down is tried again at once, not after the pause that has grown while it was. */

@@ -47,8 +47,13 @@ public final class IdentityWatch {
      *
      * @param there the process that answers
      * @param refused whether another process is known to be the peer that greeted
+     * @param lost whether a recovery has declared that peer lost
      */
-    record Answer(Life there, boolean refused) {}
+    record Answer(Life there, boolean refused, boolean lost) {
+        Answer(Life there, boolean refused) {
+            this(there, refused, false);
+        }
+    }
 
     /** How others are asked; futures fail where nobody answers in time. */
     interface Greeter {
@@ -128,7 +133,24 @@ public final class IdentityWatch {
         return CompletableFuture.allOf(greetings.toArray(CompletableFuture[]::new));
     }
 
+    /** Completes with true if this very peer answers at its address; never fails. */
+    public CompletableFuture<Boolean> answers(Peer peer) {
+        return greeter.who(peer.address(), life)
+                .handle((there, silence) ->
+                        silence == null && there.incarnation().equals(peer.id().incarnation()));
+    }
+
+    /** Returns the reason with which this peer is refused after a recovery without it. */
+    public String declaredLost() {
+        return self
+                + " was declared lost by 'quorate recover', and the cluster has continued without it. This data directory cannot"
+                + " be used again; start the node on an empty one, and add it as a new peer";
+    }
+
     private Optional<String> judge(Peer member, Answer answer) {
+        if (answer.lost()) {
+            return Optional.of(declaredLost());
+        }
         boolean second = isSecond(answer.there(), life);
         if (!second && !answer.refused()) {
             return Optional.empty();

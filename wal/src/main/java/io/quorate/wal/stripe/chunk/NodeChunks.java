@@ -4,6 +4,7 @@ import io.quorate.wal.io.Directory;
 import io.quorate.wal.io.DurabilityException;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.stripe.chunk.ChunkException.Problem;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -67,6 +69,32 @@ public final class NodeChunks {
             }
         }
         return store.handle(request);
+    }
+
+    /**
+     * Moves the files that entries after an LSN named to {@code orphaned/SUCCESSOR}, where nothing collects them. A recovered log assigns
+     * those LSNs again, and with them the files' names. Only the first complete call for a successor has an effect.
+     *
+     * @param successor the consensus group that continues the log
+     * @return the number of files there
+     */
+    public synchronized int setAsideAfter(UUID group, Lsn last, UUID successor) throws IOException {
+        Path directory = root.resolve(group.toString());
+        Path target = root.resolve("orphaned").resolve(successor.toString());
+        if (!Files.exists(target)) {
+            Path partial = target.resolveSibling(successor + ".part");
+            DurableFiles.createDirectories(partial);
+            for (String name :
+                    Files.isDirectory(directory) ? Directory.onDisk(directory).names() : List.<String>of()) {
+                if (ChunkFile.parse(group, name.split("\\.", 2)[0])
+                        .filter(file -> file.epoch().compareTo(last) > 0)
+                        .isPresent()) {
+                    DurableFiles.move(directory.resolve(name), partial.resolve(name));
+                }
+            }
+            DurableFiles.move(partial, target);
+        }
+        return Directory.onDisk(target).names().size();
     }
 
     private Bytes handleGroups(Operation operation, UUID group) throws ChunkException {

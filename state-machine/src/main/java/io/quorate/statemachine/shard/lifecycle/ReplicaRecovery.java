@@ -1,0 +1,288 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.replica.EntryJournal;
+import io.quorate.statemachine.replica.LogBeginning;
+import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.topology.Generation;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.quorum.VoterSets;
+import io.quorate.wal.apply.SessionLimits;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ReplicaRoster;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.EntryBatch;
+import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.recovery.LogExtent;
+import io.quorate.wal.recovery.LogSalvage;
+import io.quorate.wal.recovery.SurvivingLog;
+import io.quorate.wal.recovery.SurvivingReplica;
+import io.quorate.wal.slot.Slot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * A node's part in the recovery from a lost majority. It replays a replica's checkpoint and the survivors' logs into a second store, and
+ * seals that as the {@link FirstState} of the next generation. The replica itself is only read. Thread-safe; calls block.
+ */
+public final class ReplicaRecovery {
+    private static final long WRITE_BYTES = 4 << 20;
+    private static final int WRITE_ENTRIES = 16;
+    private static final UUID PREVIEW = new UUID(0, 0);
+
+    /**
+     * A first state that is durable.
+     *
+     * @param last the last LSN that it covers
+     * @param unusedEntries how far the longest surviving log goes beyond it
+     * @param ownLogEnd the last index that this replica's log had
+     */
+    public record Sealed(Lsn last, long unusedEntries, long ownLogEnd) {
+        String fingerprint() {
+            return last.value() + "/" + unusedEntries + "/" + ownLogEnd;
+        }
+
+        static Sealed of(String fingerprint) {
+            String[] parts = fingerprint.split("/");
+            return new Sealed(new Lsn(Long.parseLong(parts[0])), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
+        }
+    }
+
+    private final ShardHost host;
+    private final SurvivorLogs logs;
+
+    /** Begins to answer other survivors' reads of this node's logs. */
+    public ReplicaRecovery(ShardHost host) {
+        this.host = host;
+        PeerTransport transport = host.transportOf("recovery");
+        this.logs = new SurvivorLogs(
+                transport, host.lives().served(), host.executors().readers());
+        transport.serve(logs);
+    }
+
+    public RecoveryFile file() {
+        return host.soleProcess().recovery();
+    }
+
+    /** Returns those of the peers that answer this node. */
+    public Set<PeerId> reachable(Set<Peer> peers) {
+        Map<Peer, CompletableFuture<Boolean>> asked =
+                peers.stream().collect(Collectors.toMap(peer -> peer, host.soleProcess()::answers));
+        return peers.stream()
+                .filter(peer -> asked.get(peer).join())
+                .map(Peer::id)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the rosters of the gossip shards here. */
+    public Map<ShardId, ReplicaRoster> rosters() {
+        Map<ShardId, ReplicaRoster> rosters = new HashMap<>();
+        host.lives().served().multiMaster().forEach(replica -> replica.group()
+                .roster()
+                .ifPresent(roster -> rosters.put(replica.descriptor().shard(), roster)));
+        return rosters;
+    }
+
+    /** Describes every replica on this node. */
+    public List<SurvivingReplica> replicas() throws IOException {
+        List<SurvivingReplica> all = new ArrayList<>();
+        for (ShardDescriptor shard : host.lives().descriptors()) {
+            HostedShard hosted = host.find(shard.shard()).orElse(null);
+            if (hosted instanceof MultiMasterReplica replica) {
+                long version =
+                        replica.group().roster().map(ReplicaRoster::version).orElse(0L);
+                all.add(describe(replica, Optional.empty(), new LogExtent(0, -1, version, -1), List.of()));
+            } else if (hosted instanceof ShardReplica replica
+                    && replica.group().status() != ConsensusGroup.Status.CLOSED) {
+                ConsensusGroup group = replica.group();
+                all.add(describe(
+                        replica,
+                        group.peers().isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(group.voters().voters()),
+                        group.salvage().extent(),
+                        replica.slots().stream()
+                                .map(SlotStatus::slot)
+                                .filter(Slot::holdsBack)
+                                .map(Slot::name)
+                                .toList()));
+            } else if (host.lives().file(shard.groupId()).state() == ShardFile.State.OPEN) {
+                all.add(SurvivingReplica.closed(host.settings().self(), shard));
+            }
+        }
+        return all;
+    }
+
+    private static SurvivingReplica describe(
+            HostedShard replica, Optional<VoterSets<PeerId>> voters, LogExtent log, List<String> slots) {
+        LogStatus status = replica.status();
+        return new SurvivingReplica(
+                status.self(),
+                replica.descriptor(),
+                true,
+                status.peers(),
+                voters,
+                log,
+                status.appliedIndex(),
+                status.applied(),
+                slots);
+    }
+
+    /** Reads the state that this replica's whole log leads to. A replica that restarts without a leader has applied only a checkpoint. */
+    public synchronized <T> T preview(ShardId shard, Function<StateView, T> reader) throws IOException {
+        ServedReplicas.Served replica = served(shard);
+        Path scratch = host.directory().live(PREVIEW);
+        try (StateStore store = openCheckpoint(replica, scratch)) {
+            replay(replica, replica.shard().group().salvage(), List.of(), store);
+            return reader.apply(store.view(Keyspace.USER));
+        } finally {
+            DurableFiles.deleteTree(scratch);
+        }
+    }
+
+    /**
+     * Makes the first state of a generation durable, and checks that it opens. A repetition keeps the state of the first call,
+     * unless the replica's log has changed since.
+     *
+     * @param others the addresses of the other survivors that have a log of this replica's generation
+     * @return empty if the generation has begun here
+     */
+    public synchronized Optional<Sealed> seal(ShardDescriptor next, List<String> others) throws IOException {
+        if (hasBegun(next)) {
+            return Optional.empty();
+        }
+        FirstState first = host.directory().firstState(next.groupId());
+        Path scratch = host.directory().live(next.groupId());
+        try {
+            Optional<Sealed> earlier = first.fingerprint().map(Sealed::of);
+            if (earlier.isEmpty() || hasMovedSince(earlier.get(), next.shard())) {
+                write(next, others, first, scratch);
+            }
+            Path checkpoint = first.directory()
+                    .resolve("sm")
+                    .resolve(CheckpointStorage.nameOf(FirstState.TERM, FirstState.INDEX));
+            host.settings().stores().open(scratch, Optional.of(checkpoint)).close();
+            // An earlier call may have been killed between its last rename and the fsync.
+            DurableFiles.syncDirectory(first.directory());
+        } finally {
+            DurableFiles.deleteTree(scratch);
+        }
+        return first.fingerprint().map(Sealed::of);
+    }
+
+    private boolean hasMovedSince(Sealed sealed, ShardId shard) throws IOException {
+        return host.find(shard).orElse(null) instanceof ShardReplica old
+                && old.group().status() != ConsensusGroup.Status.CLOSED
+                && old.group().salvage().extent().last() != sealed.ownLogEnd();
+    }
+
+    private void write(ShardDescriptor next, List<String> addresses, FirstState first, Path scratch)
+            throws IOException {
+        ServedReplicas.Served replica = served(next.shard());
+        Generation old = replica.shard().descriptor().generation();
+        if (old.compareTo(next.generation()) >= 0
+                || !old.created().equals(next.generation().created())) {
+            throw new IOException("generation " + next.generation() + " does not continue generation " + old);
+        }
+        List<SurvivingLog> others = new ArrayList<>();
+        for (String address : addresses) {
+            others.add(logs.at(address, replica.shard().descriptor().groupId()));
+        }
+        long applied = replica.shard().status().appliedIndex();
+        try (StateStore store = openCheckpoint(replica, scratch)) {
+            LogSalvage own = replica.shard().group().salvage();
+            ReplicaStateMachine state = replay(replica, own, others, store);
+            Position end = state.position();
+            if (end.index() < applied) {
+                throw new IOException("the logs end at index " + end.index() + ", but " + applied + " was applied");
+            }
+            long longest = others.stream()
+                    .mapToLong(log -> log.extent().last())
+                    .reduce(own.extent().last(), Math::max);
+            state.continueIn(next.groupId(), FirstState.TERM, FirstState.INDEX);
+            first.write(
+                    store,
+                    new Sealed(end.lsn(), longest - end.index(), own.extent().last()).fingerprint());
+        }
+    }
+
+    /** Replaces the replica by the generation that was {@linkplain #seal sealed}; may be repeated. */
+    public synchronized void begin(ShardDescriptor next) throws IOException {
+        Optional<String> sealed = host.directory().firstState(next.groupId()).fingerprint();
+        if (sealed.isEmpty() && !hasBegun(next)) {
+            throw new IOException("no state is sealed for generation " + next.generation());
+        }
+        host.found(next, sealed);
+        host.leadFirst(next.groupId());
+    }
+
+    private boolean hasBegun(ShardDescriptor next) {
+        return host.lives().descriptors().stream()
+                .anyMatch(shard -> shard.groupId().equals(next.groupId()));
+    }
+
+    private ServedReplicas.Served served(ShardId shard) throws IOException {
+        return host.find(shard)
+                .flatMap(replica ->
+                        host.lives().served().find(replica.descriptor().groupId()))
+                .filter(replica -> !replica.driver().state().isWitness())
+                .orElseThrow(() -> new IOException("this node has no data of shard " + shard));
+    }
+
+    private StateStore openCheckpoint(ServedReplicas.Served replica, Path scratch) throws IOException {
+        return host.settings()
+                .stores()
+                .open(scratch, replica.driver().newestCheckpoint().map(StateCheckpoint::directory));
+    }
+
+    private ReplicaStateMachine replay(
+            ServedReplicas.Served replica, LogSalvage own, List<SurvivingLog> others, StateStore store)
+            throws IOException {
+        ShardDescriptor shard = replica.shard().descriptor();
+        ReplicaStateMachine state = new ReplicaStateMachine(
+                store,
+                host.settings().applications().apply(shard.application()),
+                SessionLimits.FEATURE_LEVEL_1,
+                new LogBeginning(new LogVersions(1, shard.applyVersion()), shard.groupId(), shard.standby()),
+                host.lives().marks(shard.groupId()),
+                EntryJournal.NONE);
+        state.checkVersions();
+        state.checkSkips();
+        own.merge(state.position().term(), state.position().index(), others, (epoch, index, payload) -> {
+            if (payload.isEmpty()) {
+                state.skip(epoch, index);
+            } else {
+                state.apply(epoch, index, EntryBatch.decode(payload));
+            }
+            if (state.pendingBytes() >= WRITE_BYTES || index % WRITE_ENTRIES == 0) {
+                state.commit();
+            }
+        });
+        state.commit();
+        return state;
+    }
+}
