@@ -39,6 +39,8 @@ class ArchitectureTest {
         "io.quorate.wal.codec..",
         "io.quorate.wal.merge..",
         "io.quorate.wal.slot..",
+        "io.quorate.wal.recovery..",
+        "io.quorate.failover.recovery.plan..",
         "io.quorate.wal.membership..",
         "io.quorate.wal.ship..",
         "io.quorate.wal.stripe",

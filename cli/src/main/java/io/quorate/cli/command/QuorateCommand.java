@@ -20,6 +20,7 @@ import io.quorate.cli.command.data.MirrorCommand;
 import io.quorate.cli.command.data.SlotsCommand;
 import io.quorate.cli.command.raid.RaidCommand;
 import io.quorate.cli.command.recovery.ArchiveCommand;
+import io.quorate.cli.command.recovery.RecoverCommand;
 import io.quorate.cli.command.recovery.RestoreCommand;
 import io.quorate.cli.command.recovery.StandbyCommand;
 import io.quorate.cli.command.support.CommandGroup;
@@ -69,6 +70,7 @@ import picocli.CommandLine.Command;
             MirrorCommand.class,
             ArchiveCommand.class,
             RestoreCommand.class,
+            RecoverCommand.class,
             RaidCommand.class,
             WalCommand.class,
             DemoCommand.class,

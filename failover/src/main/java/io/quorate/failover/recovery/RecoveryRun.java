@@ -1,0 +1,224 @@
+package io.quorate.failover.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.recovery.plan.RecoveryPlan;
+import io.quorate.failover.recovery.plan.ShardRecovery;
+import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
+import io.quorate.failover.recovery.plan.ShardRemains;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.RosterJson;
+import io.quorate.statemachine.cluster.recovery.RecoveryIntent;
+import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.recovery.SurvivingReplica;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/** Carries out the plan of one census. Every step may have been done before, by a run that was interrupted. Blocking. */
+final class RecoveryRun {
+    private final ClusterAdmin admin;
+    private final ClusterCalls calls;
+    private final SurvivorCensus census;
+    private final RecoveryPlan plan;
+    private final Consumer<String> progress;
+    private final Map<ShardId, RecoveryResult.Rebuilt> rebuilt = new HashMap<>();
+    private final Map<ShardId, String> failures = new HashMap<>();
+
+    RecoveryRun(ClusterAdmin admin, SurvivorCensus census, Consumer<String> progress) {
+        this.admin = admin;
+        this.calls = NodeModules.calls(admin);
+        this.census = census;
+        this.plan = census.plan();
+        this.progress = progress;
+    }
+
+    void resumeMetadata() {
+        ShardDescriptor next = plan.shards().get(0).shard();
+        if (census.inventoryOf(next.peers().get(0).id()).intent().sourceOf(next).isPresent()) {
+            rebuild(next);
+        }
+    }
+
+    RecoveryResult run() {
+        RecoveryIntent intent = new RecoveryIntent(
+                census.survivors(),
+                plan.shards(Treatment.REBUILD).stream()
+                        .map(ShardRecovery::shard)
+                        .toList());
+        ObjectNode declaration = ClusterCalls.none().set("lost", RecoveryProtocol.texts(plan.lost()));
+        declaration.set("intent", intent.write());
+        for (PeerId survivor : plan.survivors()) {
+            progress.accept("fencing the lost nodes on " + survivor.node());
+            census.call(survivor, RecoveryProtocol.DECLARE, declaration);
+        }
+        plan.shards(Treatment.BLOCKED)
+                .forEach(shard -> failures.put(shard.name(), shard.warnings().get(0)));
+        each(Treatment.REBUILD, this::rebuild);
+        progress.accept("recording the shards in the metadata");
+        calls.onLeader(ShardId.METADATA, RecoveryProtocol.ADOPT, adoption(), calls.deadline());
+        each(Treatment.REBUILD, this::readmit);
+        each(Treatment.DROP_LOST, this::dropLost);
+        progress.accept("removing the lost nodes from the cluster");
+        calls.onLeader(ShardId.METADATA, RecoveryProtocol.REMOVE, declaration, calls.deadline());
+        if (!intent.shards().isEmpty()) {
+            excludeEarlierBuilds();
+        }
+        if (failures.isEmpty()) {
+            plan.survivors().forEach(survivor -> census.call(survivor, RecoveryProtocol.FINISH, declaration));
+        }
+        return new RecoveryResult(plan, rebuilt, failures);
+    }
+
+    private void each(Treatment treatment, Consumer<ShardDescriptor> step) {
+        for (ShardRecovery shard : plan.shards(treatment)) {
+            try {
+                if (!failures.containsKey(shard.name())) {
+                    step.accept(shard.shard());
+                }
+            } catch (AdminException e) {
+                if (shard.name().equals(ShardId.METADATA)
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                failures.put(shard.name(), e.getMessage());
+            }
+        }
+    }
+
+    private void rebuild(ShardDescriptor next) {
+        PeerId source = next.peers().get(0).id();
+        ObjectNode arguments = ClusterCalls.none().set("next", DescriptorJson.write(next));
+        List<String> others = census.remainsOf(next.shard()).current().stream()
+                .filter(replica -> replica.open() && !replica.peer().equals(source))
+                .map(replica -> census.addressOf(replica.peer()))
+                .toList();
+        awaitNoOldLeader(next);
+        progress.accept("shard " + next.shard() + ": merging the surviving logs on " + source.node());
+        JsonNode sealed = census.call(
+                source,
+                RecoveryProtocol.SEAL,
+                arguments.set("others", RecoveryProtocol.texts(others)),
+                AdminProtocol.MOST_TIMEOUT);
+        Optional<RecoveryResult.Rebuilt> result = Optional.ofNullable(sealed.get("lsn"))
+                .map(lsn -> new RecoveryResult.Rebuilt(
+                        new Lsn(lsn.asLong()),
+                        sealed.path("unused").asLong(),
+                        setChunksAside(arguments.set("lsn", lsn))));
+        progress.accept("shard " + next.shard() + ": starting generation " + next.generation()
+                + result.map(kept -> " after lsn " + kept.keptUpTo()).orElse(""));
+        census.call(source, RecoveryProtocol.BEGIN, arguments, AdminProtocol.MOST_TIMEOUT);
+        result.ifPresent(kept -> rebuilt.put(next.shard(), kept));
+        if (census.metadata().shards().stream()
+                .anyMatch(
+                        record -> record.split() && record.descriptor().shard().equals(next.shard()))) {
+            admin.demoteShard(next.shard()); // Its log may have lost the entry that ended it.
+        }
+    }
+
+    private int setChunksAside(ObjectNode arguments) {
+        return plan.survivors().stream()
+                .mapToInt(survivor -> census.call(survivor, RecoveryProtocol.SET_ASIDE, arguments)
+                        .path("files")
+                        .asInt())
+                .sum();
+    }
+
+    /** A leader without a majority soon steps down. Until then the logs may move, and commands would find that leader. */
+    private void awaitNoOldLeader(ShardDescriptor next) {
+        for (SurvivingReplica replica : superseded(next)) {
+            calls.eventually(calls.deadline(), "the old leader of " + next.shard(), () -> {
+                JsonNode status = calls.statusOf(next.shard(), census.addressOf(replica.peer()))
+                        .orElseGet(ClusterCalls::none);
+                if (status.path("leads").asBoolean()
+                        && status.path("generation").asLong()
+                                < next.generation().value()) {
+                    throw new AdminException(
+                            "BEHIND",
+                            replica.peer().node() + " still leads shard " + next.shard() + ", so it has a majority");
+                }
+                return status;
+            });
+        }
+    }
+
+    private List<SurvivingReplica> superseded(ShardDescriptor next) {
+        return census.remainsOf(next.shard()).replicas().stream()
+                .filter(replica -> replica.shard().generation().compareTo(next.generation()) < 0)
+                .toList();
+    }
+
+    /** Metadata that kept its majority is right about all that the loss did not touch. */
+    private ObjectNode adoption() {
+        boolean metadataRebuilt = plan.shards().get(0).treatment() == Treatment.REBUILD;
+        List<Peer> nodes = census.survivors().stream()
+                .filter(node -> metadataRebuilt
+                        && !census.inventoryOf(node.id()).replicas().isEmpty())
+                .toList();
+        List<ShardRecovery> shards = plan.shards().stream()
+                .filter(shard -> metadataRebuilt || shard.treatment() != Treatment.NONE)
+                .filter(shard -> shard.treatment() == Treatment.REBUILD
+                        || !census.remainsOf(shard.name()).current().isEmpty())
+                .toList();
+        ObjectNode arguments = ClusterCalls.none().set("nodes", RecoveryProtocol.array(nodes, DescriptorJson::write));
+        return arguments.set("shards", RecoveryProtocol.array(shards, this::asServed));
+    }
+
+    private JsonNode asServed(ShardRecovery shard) {
+        if (shard.treatment() == Treatment.REBUILD && !failures.containsKey(shard.name())) {
+            return DescriptorJson.write(
+                    shard.shard().withPeers(shard.shard().peers().subList(0, 1)));
+        }
+        ShardRemains remains = census.remainsOf(shard.name());
+        ObjectNode found = DescriptorJson.write(remains.found());
+        remains.bestInformed()
+                .map(replica -> census.inventoryOf(replica.peer()).rosters().get(shard.name()))
+                .ifPresent(roster -> found.set("roster", RosterJson.write(roster)));
+        return found;
+    }
+
+    /** The other survivors join empty and are sent the state, so no two replicas can differ. */
+    private void readmit(ShardDescriptor next) {
+        dropLost(next);
+        for (Peer peer : next.peers().subList(1, next.peers().size())) {
+            progress.accept(
+                    "shard " + next.shard() + ": copying it to " + peer.id().node());
+            admin.addPeer(next.shard(), peer.address(), peer.role());
+        }
+        for (SurvivingReplica replica : superseded(next)) {
+            census.call(replica.peer(), "shard.close", DescriptorJson.write(replica.shard()));
+        }
+    }
+
+    private void dropLost(ShardDescriptor shard) {
+        for (Peer member : admin.members(shard.shard()).peers()) {
+            if (plan.lost().contains(member.id())) {
+                progress.accept(
+                        "shard " + shard.shard() + ": removing " + member.id().node());
+                admin.removePeer(shard.shard(), member.id().node());
+            }
+        }
+    }
+
+    /** As the metadata's leader, a build without recovery would collect the chunks of recovered shards. */
+    private void excludeEarlierBuilds() {
+        if (admin.leader(ShardId.METADATA).path("versions").path("featureLevel").asInt() < VersionSupport.ENGINES) {
+            progress.accept("raising the cluster's feature level");
+            admin.upgradeShard(ShardId.METADATA, OptionalInt.empty(), false);
+        }
+    }
+}

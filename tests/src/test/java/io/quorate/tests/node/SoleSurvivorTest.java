@@ -1,0 +1,149 @@
+package io.quorate.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.failover.recovery.RecoveryResult;
+import io.quorate.failover.recovery.plan.RecoveryPlan;
+import io.quorate.failover.recovery.plan.ShardRecovery;
+import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.tests.cluster.Partition;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.Generation;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two of three nodes are lost. */
+@Tag("integration")
+class SoleSurvivorTest {
+    private static final class Crash extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    @Test
+    void aRecoveryThatCrashesAtEveryStepKeepsTheLogAndFencesTheOldMajority(@TempDir Path directory) throws IOException {
+        try (LossScenario cluster = new LossScenario(directory, "n1 n2 n3")) {
+            List<ShardId> ordered = List.of(
+                    cluster.create("raft", Consensus.RAFT, "n1 n2 n3"),
+                    cluster.create("paxos", LossScenario.PAXOS, "n2 n1 n3"));
+            ShardId gossip = cluster.create("gossip", Consensus.GOSSIP, "n1 n2 n3");
+            ShardId gone = cluster.create("gone", Consensus.RAFT, "n2 n3");
+            for (ShardId shard : ordered) {
+                cluster.put(shard, 0, 2, "n1");
+                cluster.admin.checkpoint(shard);
+                cluster.put(shard, 2, 5, "n1");
+            }
+            ShardId late = loseTheOthersAfterChangesThatTheSurvivorsMetadataLacks(cluster, gossip);
+            cluster.stop("n1");
+            cluster.start("n1");
+
+            RecoveryPlan plan = cluster.plan("n2 n3");
+            assertThat(plan.shards(Treatment.NO_SURVIVOR))
+                    .extracting(ShardRecovery::name)
+                    .containsExactly(gone);
+            assertThat(plan.shards())
+                    .filteredOn(shard -> shard.name().equals(ordered.get(0)))
+                    .singleElement()
+                    .satisfies(shard -> assertThat(shard.copies().get(0).tailEntries())
+                            .as("acknowledged, but not applied")
+                            .isGreaterThanOrEqualTo(3));
+            RecoveryResult result = recoverWithCrashes(cluster);
+
+            assertThat(result.failures()).isEmpty();
+            assertThat(result.isComplete()).isFalse();
+            for (ShardId shard : ordered) {
+                cluster.put(shard, 5, 6, "n1");
+                cluster.assertHas(shard, 6);
+                assertThat(cluster.admin.members(shard).generation()).isEqualTo(Generation.FIRST.recovered());
+            }
+            cluster.assertHas(late, 1);
+            assertThat(cluster.members(gossip)).isEqualTo("{n1=VOTER}");
+            cluster.put(gossip, 0, 1, "n1");
+            cluster.admin.removeShard(gone);
+            assertThat(cluster.admin.shards().findValuesAsText("shard"))
+                    .containsExactlyInAnyOrder("meta", "raft", "paxos", "gossip", "late");
+            assertThat(cluster.recover("n2 n3", line -> {}).plan().shards())
+                    .allMatch(shard -> shard.treatment() == Treatment.NONE);
+            assertOldMajorityIsFenced(cluster, ordered.get(0));
+        }
+    }
+
+    private static ShardId loseTheOthersAfterChangesThatTheSurvivorsMetadataLacks(LossScenario cluster, ShardId gossip)
+            throws IOException {
+        cluster.admin.transferLeadership(ShardId.METADATA, new NodeId("n2"));
+        cluster.awaitCaughtUp(ShardId.METADATA, "n1");
+        try (Partition partition = new Partition()) {
+            LogStatus before = cluster.status("n1", ShardId.METADATA);
+            partition.withholdBehind(before.self().toString(), before.appliedIndex());
+            ShardId late = cluster.create("late", LossScenario.PAXOS, "n2 n1 n3");
+            cluster.put(late, 0, 1, "n1");
+            cluster.admin.removePeer(gossip, new NodeId("n3"));
+            cluster.stop("n3 n2");
+            assertThat(cluster.status("n1", ShardId.METADATA).applied()).isEqualTo(before.applied());
+            return late;
+        }
+    }
+
+    /** The command dies before each step. At each switch the node dies too, after it has deleted the old generation. */
+    private static RecoveryResult recoverWithCrashes(LossScenario cluster) throws IOException {
+        List<String> steps = new ArrayList<>();
+        while (true) {
+            try {
+                RecoveryResult result = cluster.recover("n2 n3", step -> {
+                    if (!steps.contains(step)) {
+                        steps.add(step);
+                        throw new Crash();
+                    }
+                });
+                assertThat(steps).filteredOn(step -> step.contains("after lsn")).hasSize(4);
+                return result;
+            } catch (Crash crash) {
+                String step = steps.get(steps.size() - 1);
+                if (step.startsWith("recording")) {
+                    cluster.admin.leader(ShardId.METADATA);
+                    MetadataShard metadata = new MetadataShard(
+                            cluster.host("n1").find(ShardId.METADATA).orElseThrow());
+                    assertThatThrownBy(metadata::groups)
+                            .as("no sweep of chunks yet")
+                            .hasMessageContaining("may lack shards");
+                } else if (step.contains("after lsn")) {
+                    cluster.host("n1").remove(new ShardId(step.split("[ :]")[1]), Generation.FIRST);
+                    cluster.stop("n1");
+                    cluster.start("n1");
+                }
+            }
+        }
+    }
+
+    private static void assertOldMajorityIsFenced(LossScenario cluster, ShardId shard) throws IOException {
+        cluster.stop("n1");
+        cluster.start("n2 n3");
+        cluster.put(shard, 9, 10, "n2"); // Nothing can stop them while they reach no survivor.
+        cluster.start("n1");
+        for (String lost : List.of("n2", "n3")) {
+            Awaitility.await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
+                assertThat(cluster.status(lost, shard).health().orElse("")).contains("declared lost");
+                assertThat(cluster.status(lost, shard).leads()).isFalse();
+            });
+        }
+        cluster.assertHas(shard, 6);
+        assertThat(KvClient.of(cluster.client.shard(shard)).get(Bytes.utf8("k9")))
+                .isEmpty();
+        assertThatThrownBy(() -> cluster.admin.addPeer(shard, cluster.nodes.address("n2"), true))
+                .hasMessageContaining("was removed from the cluster");
+        cluster.stop("n1 n2");
+        assertThatThrownBy(() -> cluster.start("n2")).hasMessageContaining("declared lost");
+    }
+}
