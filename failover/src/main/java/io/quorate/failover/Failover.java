@@ -1,5 +1,6 @@
 package io.quorate.failover;
 
+import io.quorate.failover.arbiter.ArbiterModule;
 import io.quorate.failover.detector.HealthEvent;
 import io.quorate.failover.detector.HealthReport;
 import io.quorate.failover.detector.HealthSettings;
@@ -51,6 +52,7 @@ public final class Failover implements AutoCloseable {
 
     private void attachModules() {
         attach(monitor);
+        attach(new ArbiterModule());
         attach(new FailoverModule(monitor));
     }
 

@@ -48,6 +48,7 @@ class ArchitectureTest {
         "io.quorate.gossip.swim..",
         "io.quorate.gossip.replication..",
         "io.quorate.gossip.conflict..",
+        "io.quorate.failover.arbiter.core..",
         "io.quorate.failover.detector..",
         "io.quorate.failover.plan..",
         "io.quorate.statemachine.app..",

@@ -20,6 +20,7 @@ final class SlowProxy implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final int bytesPerSecond;
+    private volatile boolean cut;
 
     SlowProxy(int targetPort, int bytesPerSecond) throws IOException {
         this.bytesPerSecond = bytesPerSecond;
@@ -27,12 +28,31 @@ final class SlowProxy implements AutoCloseable {
             while (true) {
                 Socket client = server.accept();
                 sockets.add(client);
-                Socket target = new Socket(InetAddress.getLoopbackAddress(), targetPort);
+                Socket target;
+                try {
+                    target = new Socket(InetAddress.getLoopbackAddress(), targetPort);
+                } catch (IOException down) {
+                    client.close();
+                    continue;
+                }
                 sockets.add(target);
                 threads.submit(() -> forward(client, target));
                 threads.submit(() -> forward(target, client));
             }
         });
+    }
+
+    /** Drops all bytes from now on, without closing a connection. */
+    void cut() {
+        cut = true;
+    }
+
+    /** Ends a cut, and the connections that it has damaged. */
+    void heal() throws IOException {
+        cut = false;
+        for (Socket socket : sockets) {
+            socket.close();
+        }
     }
 
     String address() {
@@ -46,7 +66,9 @@ final class SlowProxy implements AutoCloseable {
             byte[] chunk = new byte[CHUNK_BYTES];
             long total = 0;
             for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
-                to.getOutputStream().write(chunk, 0, length);
+                if (!cut) {
+                    to.getOutputStream().write(chunk, 0, length);
+                }
                 total += length;
                 LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(length) / bytesPerSecond);
             }

@@ -39,7 +39,7 @@ public record ArchiveTarget(
         this(place, compression, flush, state, keep, 0);
     }
 
-    static boolean isOne(String target) {
+    public static boolean isOne(String target) {
         return target.startsWith(SCHEME);
     }
 

@@ -10,6 +10,8 @@ import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.failover.ArbiterAdmin;
+import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -55,7 +57,8 @@ import picocli.CommandLine.Parameters;
             StandbyCommand.Detach.class,
             StandbyCommand.Promote.class,
             StandbyCommand.Demote.class,
-            StandbyRejoinCommand.class
+            StandbyRejoinCommand.class,
+            StandbyArbiterCommand.class
         })
 public final class StandbyCommand extends CommandGroup {
     /** Creates. */
@@ -204,6 +207,12 @@ public final class StandbyCommand extends CommandGroup {
                 }
             }
             answer.withArray("/standbys");
+            cluster()
+                    .admin(output()::progress, admin -> StandbyArbiterCommand.statusIfGuarded(admin, shard()))
+                    .ifPresent(status -> {
+                        answer.set("arbiter", StandbyArbiterCommand.json(status));
+                        text.append(StandbyArbiterCommand.describe(status));
+                    });
             output().print(
                             answer,
                             text.isEmpty()
@@ -281,7 +290,9 @@ public final class StandbyCommand extends CommandGroup {
                         + " take no more writes ('quorate standby demote', there), and wait until the standby has all.",
                 "",
                 "A primary that lives becomes a standby by itself as soon as it hears of it. Until then, whoever is cut off together with it"
-                        + " can still write there, in vain: 'quorate standby rejoin' saves that."
+                        + " can still write there, in vain: 'quorate standby rejoin' saves that.",
+                "",
+                "If the standby has an arbiter, that must answer, and the primary is fenced first."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
@@ -295,7 +306,7 @@ public final class StandbyCommand extends CommandGroup {
         public void run() {
             Confirmation.of(output())
                     .require(confirmed, "what the primary of " + shard() + " has acknowledged and not sent is lost");
-            JsonNode answer = cluster().admin(output()::progress, admin -> admin.promoteStandby(shard()));
+            JsonNode answer = cluster().admin(output()::progress, this::promote);
             long last = answer.path("lsn").asLong() - 1;
             String text = "shard " + shard()
                     + " takes writes from now on; of its primary it has everything up to entry " + last;
@@ -314,6 +325,19 @@ public final class StandbyCommand extends CommandGroup {
                                 + " saves what only it has";
             }
             output().print(answer, text);
+        }
+
+        /** Promoting again changes nothing, and returns the report of what was lost. */
+        private JsonNode promote(ClusterAdmin admin) {
+            JsonNode leader = admin.leader(shard());
+            if (leader.path("guarded").asBoolean() && leader.path("standby").asBoolean()) {
+                ArbiterAdmin arbiters = ArbiterAdmin.of(admin);
+                output().progress("shard " + shard()
+                        + " has an arbiter, so the promotion waits until no other side holds a lease");
+                arbiters.promote(shard());
+                arbiters.status(shard()).ifPresent(status -> output().note(StandbyArbiterCommand.describe(status)));
+            }
+            return admin.promoteStandby(shard());
         }
     }
 

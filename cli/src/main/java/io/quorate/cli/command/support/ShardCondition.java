@@ -27,6 +27,7 @@ public record ShardCondition(
     public static final String NO_MAJORITY = "fewer voters than a majority are well";
     public static final String ILL_LEADER = "a leader with a problem";
 
+    public static final String FENCED = "no lease from its arbiter or its standby";
     public static final String NO_REPLICA = "no replica that is well";
     private static final String UNLED = "no leader is known";
     public static final Set<String> VOTING = Set.of("VOTER", "WITNESS");
@@ -89,6 +90,9 @@ public record ShardCondition(
             stoppedBy = Optional.of(NO_MAJORITY);
         } else if (!leaderIsWell) {
             stoppedBy = Optional.of(ILL_LEADER);
+        } else if (replicas.stream()
+                .anyMatch(replica -> leads(replica) && replica.path("fenced").asBoolean())) {
+            stoppedBy = Optional.of(FENCED);
         }
         boolean serves = stoppedBy.isEmpty();
         return new ShardCondition(shard, stoppedBy, serves && allWell, serves && caughtUp <= majority, problems);

@@ -1,0 +1,80 @@
+package io.quorate.failover.arbiter;
+
+import io.quorate.failover.arbiter.core.GuardStage;
+import io.quorate.failover.arbiter.core.GuardTerms;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ShardFencing;
+import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.node.ops.VersionOperations;
+import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.ShardGuard;
+import io.quorate.wal.slot.Slot;
+import java.util.Optional;
+
+/** A replica on this node, seen as a primary or a standby. Blocking; failures are {@code AdminException}s. */
+record GuardedShard(HostedShard replica) {
+    ShardId name() {
+        return replica.descriptor().shard();
+    }
+
+    Standing standing() {
+        return replica.shipping().standing();
+    }
+
+    ShardFencing fencing() {
+        return replica.shipping().fencing();
+    }
+
+    boolean leads() {
+        return replica.status().leads();
+    }
+
+    /** Returns the terms that this replica has applied. */
+    Optional<GuardTerms> terms() {
+        return GuardTerms.of(standing().guard());
+    }
+
+    /** Reads the terms linearizably, which a deposed leader cannot. */
+    Optional<GuardTerms> confirmedTerms() {
+        ArbiterProtocol.await(fencing().catchUp(ArbiterProtocol.POLL_TIMEOUT));
+        return terms();
+    }
+
+    /** Changes the guard if it is the expected one. It is no failure if another caller has made the same change. */
+    void swap(ShardGuard expected, ShardGuard next) {
+        if (expected.equals(next)) {
+            return;
+        }
+        AppendOutcome outcome = ArbiterProtocol.await(
+                fencing().change(new ShardGuard.Swap(expected, next), ArbiterProtocol.CHANGE_TIMEOUT));
+        if (!standing().guard().equals(next)) {
+            VersionOperations.committed(outcome, "the guard of shard " + name() + " was changed");
+        }
+    }
+
+    void advance(GuardTerms terms, GuardStage next) {
+        swap(terms.guard(), terms.at(next).guard());
+    }
+
+    /** Returns where a slot ships to, if it is active and a standby's. */
+    Optional<ShipTarget> activeTarget(String name) {
+        return replica.slots().stream()
+                .map(SlotStatus::slot)
+                .filter(slot -> slot.name().equals(name) && slot.condition() == Slot.Condition.ACTIVE)
+                .map(Slot::target)
+                .filter(target -> !target.isEmpty() && !ArchiveTarget.isOne(target))
+                .map(ShipTarget::parse)
+                .findFirst();
+    }
+
+    /** Returns why this standby should not fence its primary, since it could not take over. */
+    Optional<String> unfitness() {
+        return standing().copying()
+                ? Optional.of("its copy of the state is incomplete")
+                : fencing().appendProblem();
+    }
+}

@@ -1,0 +1,88 @@
+package io.quorate.failover.arbiter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.arbiter.core.GuardTerms;
+import io.quorate.failover.arbiter.core.LeaseTiming;
+import io.quorate.failover.arbiter.core.PrimaryBeat;
+import io.quorate.failover.arbiter.core.Vote;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.wal.ship.ShardGuard;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+
+/**
+ * Renews the lease of a primary's replica from the arbiter and from the standby, independently, so that a silent site does not delay the
+ * other. Followers hold leases too: they serve linearizable reads, and a new leader then needs no round trip to another site.
+ */
+final class LeaseKeeper implements GuardDuty {
+    private final GuardedShard shard;
+    private final GuardTerms terms;
+    private final SiteLink arbiter;
+    private final SiteLink standby;
+    private final List<PacedTask> renewals;
+
+    LeaseKeeper(GuardedShard shard, GuardTerms terms, Optional<TlsFiles> tls) {
+        this.shard = shard;
+        this.terms = terms;
+        this.arbiter = new SiteLink(terms.arbiter(), tls, ArbiterProtocol.POLL_TIMEOUT);
+        this.standby = new SiteLink(terms.standby(), tls, ArbiterProtocol.POLL_TIMEOUT);
+        this.renewals = List.of(
+                renewal("arbiter", arbiter, ArbiterProtocol.RECORD_POLL),
+                renewal("standby", standby, ArbiterProtocol.STANDBY_POLL));
+    }
+
+    private PacedTask renewal(String site, SiteLink link, String operation) {
+        return new PacedTask(
+                shard.name(), "the request for a lease from the " + site, () -> renew(site, link, operation));
+    }
+
+    @Override
+    public void tick(Executor workers) {
+        renewals.forEach(task -> task.startIfDue(workers, LeaseTiming.INTERVAL_NANOS));
+    }
+
+    private Optional<String> renew(String site, SiteLink link, String operation) {
+        ObjectNode request = ArbiterProtocol.about(terms);
+        boolean leads = shard.leads() && shard.confirmedTerms().equals(Optional.of(terms));
+        if (leads) {
+            ArbiterProtocol.putBeat(
+                    request, new PrimaryBeat(shard.replica().status().applied().value(), isShipping()));
+        }
+        long askedNanos = System.nanoTime();
+        JsonNode answer = link.call(operation, request);
+        Vote vote = ArbiterProtocol.vote(answer);
+        LeaseTiming.leaseEnd(vote, askedNanos).ifPresent(end -> shard.fencing().extendLease(terms.guard(), end));
+        if (leads && vote.freesPrimary()) {
+            shard.swap(terms.guard(), ShardGuard.ABSENT);
+        }
+        return vote.grantsLease()
+                ? Optional.ofNullable(answer.path("problem").textValue())
+                        .map(problem -> "at the " + site + ": " + problem)
+                : Optional.of(ArbiterProtocol.describe(site, vote));
+    }
+
+    /** A primary with a fork has a successor already: another standby, or the shards of a split. */
+    private boolean isShipping() {
+        return shard.standing().fork().isEmpty()
+                && shard.activeTarget(terms.slot())
+                        .filter(target ->
+                                target.addresses().equals(terms.standby().addresses()))
+                        .filter(target -> target.shard()
+                                .orElse(shard.name())
+                                .equals(terms.standby().shard()))
+                        .isPresent();
+    }
+
+    @Override
+    public List<String> problems() {
+        return renewals.stream().flatMap(task -> task.problem().stream()).toList();
+    }
+
+    @Override
+    public void close() {
+        arbiter.close();
+        standby.close();
+    }
+}

@@ -1,0 +1,81 @@
+package io.quorate.failover.arbiter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.arbiter.core.RemoteShard;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.ShardId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/** Calls the leader of a shard in another cluster. It never repeats a call, so no change arrives twice. Blocking and thread-safe. */
+final class SiteLink implements AutoCloseable {
+    private final RemoteShard site;
+    private final Duration timeout;
+    private final ClusterCalls calls;
+    private volatile Optional<String> leader = Optional.empty();
+
+    SiteLink(RemoteShard site, Optional<TlsFiles> tls, Duration timeout) {
+        this.site = site;
+        this.timeout = timeout;
+        this.calls = connect(site.addresses(), tls, timeout);
+        calls.binding().bind(site.cluster());
+    }
+
+    /** Asks the nodes which cluster they form. */
+    static RemoteShard locate(List<String> addresses, ShardId shard, Optional<TlsFiles> tls) {
+        try (ClusterCalls calls = connect(RemoteShard.checked(addresses), tls, ArbiterProtocol.CHANGE_TIMEOUT)) {
+            return new RemoteShard(ClusterId.parse(calls.cluster()), shard, addresses);
+        }
+    }
+
+    /** Makes one call over a connection of its own. */
+    static JsonNode callOnce(RemoteShard site, Optional<TlsFiles> tls, String operation, ObjectNode arguments) {
+        try (SiteLink link = new SiteLink(site, tls, ArbiterProtocol.CHANGE_TIMEOUT)) {
+            return link.call(operation, arguments);
+        }
+    }
+
+    /** Runs a step of an operator's command. A failure names the site, so that it is not taken for one of the operator's own cluster. */
+    static <T> T at(String site, Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (AdminException e) {
+            throw new AdminException(
+                    e.error().equals("BEHIND") ? e.error() : "REFUSED", "at the " + site + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static ClusterCalls connect(List<String> addresses, Optional<TlsFiles> tls, Duration timeout) {
+        return new ClusterCalls(addresses, tls, timeout, timeout, line -> {});
+    }
+
+    JsonNode call(String operation, ObjectNode arguments) {
+        try {
+            String address = leader.orElseGet(() ->
+                    calls.findLeader(site.shard(), List.of()).path("address").asText());
+            leader = Optional.of(address);
+            return calls.call(
+                    address, operation, arguments.put("shard", site.shard().value()), timeout);
+        } catch (AdminException e) {
+            leader = Optional.empty();
+            throw e.error().equals("UNKNOWN_OPERATION")
+                    ? ArbiterProtocol.refused("the leader of shard " + site.shard()
+                            + " is of an older version, or is embedded without Failover.start")
+                    : e;
+        } catch (RejectedExecutionException e) {
+            throw new AdminException("INTERRUPTED", "the connection was closed", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        calls.close();
+    }
+}
