@@ -8,7 +8,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +28,7 @@ class HaGuideTest {
     @Test
     void activePassiveSurvivesTheLossOfItsLeader() throws Exception {
         try (ManualShell shell = new ManualShell(directory, "/tmp/ha")) {
-            List<CommandRun> runs = setUp(shell, "### Active-passive", 3, "cluster.yaml");
+            List<CommandRun> runs = setUp(shell, "### Active-passive", 3);
             assertThat(last(runs)).isEqualTo("3");
 
             shell.stop(leader(shell, "orders"));
@@ -38,7 +40,7 @@ class HaGuideTest {
     @Test
     void activeActiveSpreadsItsLeadersAndSurvivesTheLossOfTwoNodes() throws Exception {
         try (ManualShell shell = new ManualShell(directory, "/tmp/ha")) {
-            List<CommandRun> runs = setUp(shell, "### Active-active", 5, "cluster.yaml");
+            List<CommandRun> runs = setUp(shell, "### Active-active", 5);
             assertThat(last(runs)).isEqualTo("3");
             List<String> shards =
                     IntStream.rangeClosed(1, 5).mapToObj(i -> "orders-" + i).toList();
@@ -62,7 +64,7 @@ class HaGuideTest {
     @Test
     void multiMasterTakesWritesAtItsLastNode() throws Exception {
         try (ManualShell shell = new ManualShell(directory, "/tmp/ha")) {
-            List<CommandRun> runs = setUp(shell, "### Multi-master", 3, "cluster.yaml");
+            List<CommandRun> runs = setUp(shell, "### Multi-master", 3);
             await().atMost(TwoClusters.PATIENCE).untilAsserted(() -> assertThat(shell.quorate("kv get carts visits"))
                     .isEqualTo("3"));
             assertThat(runs.get(2).out()).contains("concern all");
@@ -77,12 +79,14 @@ class HaGuideTest {
     @Test
     void theStandbyTakesOverWhenThePrimaryDatacentreIsLost() throws Exception {
         try (ManualShell shell = new ManualShell(directory, "/tmp/ha")) {
-            setUp(shell, "### Several datacentres", 6, "east.yaml", "west.yaml");
+            setUp(shell, "### Several datacentres", 7);
             await().atMost(TwoClusters.PATIENCE)
                     .untilAsserted(() -> assertThat(shell.quorate("standby list orders --server $EAST"))
                             .contains(", 0 entries behind"));
 
             shell.stop("n1", "n2", "n3");
+            await().atMost(TwoClusters.PATIENCE)
+                    .untilAsserted(() -> shell.quorate("kv get orders apple --server $WEST"));
 
             assertThat(last(shell.run(
                             GUIDE.blocks("### Several datacentres", "sh").get(1))))
@@ -95,7 +99,7 @@ class HaGuideTest {
     @Test
     void twoVotersAndAWitnessSurviveTheLossOfAVoter() throws Exception {
         try (ManualShell shell = new ManualShell(directory, "/tmp/ha")) {
-            List<CommandRun> runs = setUp(shell, "### Two and a witness", 3, "cluster.yaml");
+            List<CommandRun> runs = setUp(shell, "### Two and a witness", 3);
             assertThat(last(runs).lines())
                     .filteredOn(line -> line.contains("n3"))
                     .singleElement()
@@ -132,18 +136,20 @@ class HaGuideTest {
         }
     }
 
-    /** Starts the nodes, saves the section's YAML blocks under the given names, and runs its first shell block. */
-    private static List<CommandRun> setUp(ManualShell shell, String heading, int nodes, String... files)
+    /** Starts the nodes, checks that the section shows the files that it applies, and runs its first shell block. */
+    private static List<CommandRun> setUp(ManualShell shell, String heading, int nodes)
             throws IOException, InterruptedException {
         shell.run(GUIDE.blocks("## Choose a topology", "sh").get(0));
         for (int node = 2; node <= nodes; node++) {
             shell.start("n" + node);
         }
-        List<String> topologies = GUIDE.blocks(heading, "yaml");
-        assertThat(topologies).hasSameSizeAs(files);
-        for (int i = 0; i < files.length; i++) {
-            shell.save(files[i], topologies.get(i));
+        List<String> applied = new ArrayList<>();
+        for (String word : GUIDE.blocks(heading, "sh").get(0).split("\\s+")) {
+            if (word.startsWith("config/topologies/")) {
+                applied.add(Files.readString(Path.of("..", word)));
+            }
         }
+        assertThat(applied).isNotEmpty().isEqualTo(GUIDE.blocks(heading, "yaml"));
         return shell.run(GUIDE.blocks(heading, "sh").get(0));
     }
 

@@ -27,10 +27,10 @@ import java.util.regex.Pattern;
  * and all other lines run in bash. Every command must succeed.
  */
 final class ManualShell implements AutoCloseable {
-    private static final int NODES = 6;
+    private static final int NODES = 7;
     private static final String QUORATE = "./quorate ";
     private static final Pattern START = Pattern.compile("\\./quorate node --config (\\S+).*");
-    private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:7([01])0([1-6])");
+    private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:7([01])0([1-7])");
 
     private final Path directory;
     private final String documentedDirectory;
@@ -66,11 +66,6 @@ final class ManualShell implements AutoCloseable {
         return command(QUORATE + arguments).out().strip();
     }
 
-    /** Writes a file that the page tells the reader to save. */
-    void save(String name, String text) throws IOException {
-        Files.writeString(directory.resolve(name), text);
-    }
-
     /** Starts the nodes that the page leaves to other terminals. */
     void start(String... nodes) throws IOException {
         for (String node : nodes) {
@@ -98,7 +93,8 @@ final class ManualShell implements AutoCloseable {
     }
 
     private String localize(String text) {
-        return ADDRESS.matcher(text.replace(documentedDirectory, directory.toString()))
+        return ADDRESS.matcher(text.replace(documentedDirectory, directory.toString())
+                        .replace(" config/topologies/", " ../config/topologies/"))
                 .replaceAll(address -> {
                     int index = NODES * Integer.parseInt(address.group(1)) + Integer.parseInt(address.group(2)) - 1;
                     return "127.0.0.1:" + ports.get(index);

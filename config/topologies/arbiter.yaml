@@ -1,0 +1,3 @@
+nodes: {n7: south}
+shards:
+  arbiter: {voters: [n7]}
