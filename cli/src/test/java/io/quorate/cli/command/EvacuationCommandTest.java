@@ -111,6 +111,9 @@ class EvacuationCommandTest {
         assertThat(run(ExitCode.PARTLY, "nodes drain n2 --dry-run").out()).contains("more voters into one zone");
         nodes.start(6);
         ok("nodes add " + nodes.address(6));
+        ok("failover maintenance on n6");
+        run(ExitCode.PARTLY, "nodes drain n2 --dry-run");
+        ok("failover maintenance off n6");
         interruptAt("replacement of n2 in shard gossip", "n2", NodeEvacuation::drain);
         interruptAt("replacement of n2 in shard paxos", "n2", NodeEvacuation::drain);
 

@@ -113,7 +113,7 @@ final class PeerReplacement {
         present.ifPresent(peer -> PeerAdmission.checkSame(shard, peer, newcomer));
         boolean hasOwnPlace = present.filter(
                         peer -> peer.role().votes() || !leaving.role().votes())
-                .filter(recorded.peers()::contains)
+                .filter(peer -> recorded.has(peer.id()) && recorded.roles().get(node) == peer.role())
                 .isPresent();
         if (hasOwnPlace && (seen.has(leaving.id()) || recorded.has(leaving.id()))) {
             throw alreadyAMember(shard, old, node);
@@ -199,10 +199,7 @@ final class PeerReplacement {
             ShardDescriptor joining =
                     DescriptorJson.readDescriptor(leader.path("descriptor")).forJoining(newcomer);
             return calls.call(
-                    newcomer.address(),
-                    "shard.open",
-                    DescriptorJson.opening(joining, false),
-                    ClusterCalls.remaining(deadline));
+                    newcomer, "shard.open", DescriptorJson.opening(joining, false), ClusterCalls.remaining(deadline));
         });
     }
 

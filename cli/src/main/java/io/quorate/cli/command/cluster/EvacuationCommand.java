@@ -9,9 +9,12 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.Output;
+import io.quorate.failover.FailoverAdmin;
+import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EvacuationReport;
 import io.quorate.statemachine.node.NodeEvacuation;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
@@ -146,7 +149,19 @@ abstract class EvacuationCommand implements Callable<Integer> {
     static final class Drain extends EvacuationCommand {
         @Override
         EvacuationReport run(ClusterAdmin admin, NodeEvacuation evacuation) {
-            return evacuation.drain();
+            FailoverPolicy policy = policy(admin);
+            return evacuation.drain(policy.spares(), policy.maintenance());
+        }
+
+        private static FailoverPolicy policy(ClusterAdmin admin) {
+            try {
+                return FailoverAdmin.of(admin).policy();
+            } catch (AdminException e) {
+                if (!e.error().equals("UNSUPPORTED")) {
+                    throw e;
+                }
+                return FailoverPolicy.DEFAULT; // The cluster runs without failover.
+            }
         }
 
         @Override
