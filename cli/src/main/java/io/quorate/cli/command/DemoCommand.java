@@ -46,9 +46,10 @@ import picocli.CommandLine.Spec;
             "  quorate demo --consensus paxos",
             "  quorate demo --consensus gossip",
             "  quorate demo --keep --directory /tmp/demo",
-            "  quorate demo raid"
+            "  quorate demo raid",
+            "  quorate demo failover"
         },
-        subcommands = DemoRaidCommand.class)
+        subcommands = {DemoRaidCommand.class, DemoFailoverCommand.class})
 final class DemoCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

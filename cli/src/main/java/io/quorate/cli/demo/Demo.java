@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Demo {
     private static final Logger log = LoggerFactory.getLogger(Demo.class);
-    private static final ShardId SHARD = new ShardId("demo");
+    static final ShardId SHARD = new ShardId("demo");
     private static final int NODES = 4;
     /** For nodes that live for less than a minute: what the second compiler makes of their code would come too late, and cost more. */
     static final List<String> JVM_ARGS = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -157,9 +157,8 @@ public final class Demo {
         }
     }
 
-    private DemoReport compare(
-            ClusterAdmin admin, LogFeed feed, DemoReport.Killed killed, String removed, Optional<String> kept) {
-        LogCheck check = new LogCheck(admin, SHARD, entries, feed.acknowledged());
+    /** Reads what each voter of the shard holds. */
+    static List<DemoReport.Voter> voters(ClusterAdmin admin, LogCheck check) {
         List<JsonNode> members = new ArrayList<>();
         admin.leader(SHARD).path("peers").forEach(members::add);
         List<DemoReport.Voter> voters = new ArrayList<>();
@@ -178,6 +177,13 @@ public final class Demo {
                 digests.get(voter.node()).path("sha256").asText(),
                 voter.entries(),
                 voter.found()));
+        return voters;
+    }
+
+    private DemoReport compare(
+            ClusterAdmin admin, LogFeed feed, DemoReport.Killed killed, String removed, Optional<String> kept) {
+        LogCheck check = new LogCheck(admin, SHARD, entries, feed.acknowledged());
+        List<DemoReport.Voter> voters = voters(admin, check);
         feed.failed().forEach((position, outcome) -> log.warn("entry {} ended as {}", position, outcome));
         return new DemoReport(
                 feed.sent(),

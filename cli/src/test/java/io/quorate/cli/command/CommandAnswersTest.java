@@ -33,6 +33,7 @@ class CommandAnswersTest {
     /** Commands that start processes of their own; their errors are tried in {@link CommandTreeTest}. */
     private static final Set<String> OWN_PROCESSES = Set.of(
             "quorate demo raid",
+            "quorate demo failover",
             "quorate bench append",
             "quorate bench read",
             "quorate bench failover",

@@ -71,6 +71,29 @@ class DemoCommandTest {
 
     @Tag("integration")
     @Test
+    void aSpareReplacesTheKilledLeaderWithoutAnOperator() throws Exception {
+        Set<Long> before = children();
+        CommandRun run = CommandRun.of("demo", "failover", "--json", "--directory", "" + directory.resolve("demo"));
+
+        assertThat(run.status()).as(run.toString()).isZero();
+        JsonNode report = CommandCluster.ONE_OBJECT.readTree(run.out());
+        JsonNode killed = report.path("killed");
+        assertThat(killed.path("exitStatus").asInt()).isEqualTo(137);
+        assertThat(killed.path("acknowledged").asInt())
+                .isPositive()
+                .isLessThan(report.path("sent").asInt());
+        List<String> voters = report.path("voters").findValuesAsText("node");
+        assertThat(voters)
+                .hasSize(3)
+                .contains("n4")
+                .doesNotContain(killed.path("node").asText());
+        assertThat(report.path("metadataVoters")).extracting(JsonNode::asText).hasSameElementsAs(voters);
+        assertThat(report.path("voters").findValues("found")).containsOnly(report.path("sent"));
+        assertThat(children()).isSubsetOf(before);
+    }
+
+    @Tag("integration")
+    @Test
     void everythingIsEqualAndNothingIsLeftBehind() throws Exception {
         Set<Long> before = children();
         Path place = directory.resolve("demo");

@@ -1,0 +1,139 @@
+package io.quorate.cli.demo;
+
+import io.quorate.cli.local.BackgroundFeed;
+import io.quorate.cli.local.LogFeed;
+import io.quorate.cli.local.NodeProcesses;
+import io.quorate.cli.process.ChildProcess;
+import io.quorate.cli.process.ProcessCluster;
+import io.quorate.failover.FailoverAdmin;
+import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Kills a shard's leader under load, and then only watches while the cluster replaces it with a spare. */
+public final class FailoverDemo {
+    private static final Logger log = LoggerFactory.getLogger(FailoverDemo.class);
+    private static final ShardId SHARD = Demo.SHARD;
+    private static final int VOTERS = 3;
+    private static final int SPARE = 4;
+    private static final int BATCH = 50;
+    private static final Duration REPLACE_AFTER = Duration.ofSeconds(3);
+
+    /**
+     * What the demonstration found.
+     *
+     * @param restoredMillis from the kill until both shards had three live voters again
+     * @param equal true if every entry was acknowledged, and three voters hold exactly those entries
+     * @param directory where the nodes' logs and data are; null unless they were kept
+     */
+    public record Result(
+            int sent,
+            int acknowledged,
+            long longestGapMillis,
+            DemoReport.Killed killed,
+            long restoredMillis,
+            List<String> metadataVoters,
+            List<DemoReport.Voter> voters,
+            boolean equal,
+            String directory) {}
+
+    private final Consensus consensus;
+    private final Consumer<String> progress;
+    private volatile String step = "the beginning";
+
+    /** @param consensus an engine with a leader */
+    public FailoverDemo(Consensus consensus, Consumer<String> progress) {
+        this.consensus = consensus;
+        this.progress = progress;
+    }
+
+    /** As {@link Demo#run}. */
+    public Result run(ProcessCluster processes, Duration limit, Optional<String> kept)
+            throws IOException, InterruptedException {
+        return LimitedRun.of(processes, limit, () -> steps(processes, limit, kept), () -> step + "'");
+    }
+
+    private void tell(String next) {
+        if (!next.equals(step)) {
+            step = next;
+            progress.accept(next);
+        }
+    }
+
+    private Result steps(ProcessCluster processes, Duration timeout, Optional<String> kept)
+            throws IOException, InterruptedException {
+        try (NodeProcesses nodes = new NodeProcesses(processes, SPARE, Demo.JVM_ARGS, "");
+                ClusterAdmin admin = new ClusterAdmin(nodes.addresses(VOTERS), Optional.empty(), timeout, log::info)) {
+            tell("starting three voters and a spare");
+            nodes.found(admin, VOTERS, SPARE);
+            admin.createShard(SHARD, "log", NodeProcesses.ids(1, VOTERS), VOTERS, consensus);
+            ClientConfig config = ClientConfig.of(nodes.addresses(VOTERS).toArray(String[]::new))
+                    .withTimeout(timeout);
+            try (QuorateClient client = QuorateClient.create(config);
+                    BackgroundFeed feed = new BackgroundFeed(client, SHARD, BATCH)) {
+                tell("appending entries; a node is replaced " + REPLACE_AFTER.toSeconds() + " s after it has failed");
+                feed.awaitMore(10 * BATCH);
+                FailoverAdmin.of(admin).enable(REPLACE_AFTER);
+                return killAndWatch(nodes, admin, feed, kept);
+            }
+        }
+    }
+
+    private Result killAndWatch(NodeProcesses nodes, ClusterAdmin admin, BackgroundFeed feed, Optional<String> kept)
+            throws InterruptedException {
+        NodeId leader = PeerId.parse(admin.leader(SHARD).path("self").asText()).node();
+        tell("killing the leader, " + leader + ", with -9");
+        ChildProcess process = nodes.process(NodeProcesses.number(leader.value()));
+        long killedAt = System.nanoTime();
+        process.kill();
+        DemoReport.Killed killed =
+                new DemoReport.Killed(leader.value(), process.exitStatus().orElseThrow(), feed.acknowledged());
+        while (!isRedundantWithout(admin, leader)) {
+            feed.awaitMore(2 * BATCH);
+        }
+        long restoredMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedAt);
+        feed.awaitMore(5 * BATCH);
+        LogFeed fed = feed.stop();
+        tell("comparing");
+        List<DemoReport.Voter> voters = Demo.voters(admin, feed.check(admin));
+        return new Result(
+                fed.sent(),
+                feed.acknowledged(),
+                fed.longestGapMillis(),
+                killed,
+                restoredMillis,
+                votersOf(admin, MetadataShard.ID),
+                voters,
+                DemoReport.equal(fed.sent(), feed.acknowledged(), voters),
+                kept.orElse(null));
+    }
+
+    private boolean isRedundantWithout(ClusterAdmin admin, NodeId dead) {
+        List<String> metadata = votersOf(admin, MetadataShard.ID);
+        List<String> data = votersOf(admin, SHARD);
+        tell("voters of meta: " + String.join(" ", metadata) + "; of demo: " + String.join(" ", data));
+        return Stream.of(metadata, data).allMatch(voters -> voters.size() == VOTERS && !voters.contains(dead.value()));
+    }
+
+    private static List<String> votersOf(ClusterAdmin admin, ShardId shard) {
+        return admin.members(shard).roles().entrySet().stream()
+                .filter(member -> member.getValue() == Role.VOTER)
+                .map(member -> member.getKey().value())
+                .toList();
+    }
+}
