@@ -234,14 +234,21 @@ public final class ClusterOperations {
                 .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' in the cluster"));
     }
 
-    public JsonNode listShards() {
+    /** Lists the shards: {@code {lookingFor?}}. If the shard that the caller is looking for exists, the others are left out. */
+    public JsonNode listShards(JsonNode arguments) {
+        Optional<ObjectNode> found = Optional.ofNullable(
+                        arguments.path("lookingFor").textValue())
+                .flatMap(shard -> metadata.get(ShardRecord.key(shard)))
+                .filter(ClusterOperations::exists);
         ObjectNode answer = DescriptorJson.object();
-        answer.putArray("shards");
-        metadata.list(ShardRecord.PREFIX).values().forEach(shard -> {
-            if (!shard.path("state").asText().equals(ShardRecord.State.REMOVED.name())) {
-                answer.withArray("/shards").add(shard);
-            }
-        });
+        answer.putArray("shards")
+                .addAll(found.map(List::of).orElseGet(() -> metadata.list(ShardRecord.PREFIX).values().stream()
+                        .filter(ClusterOperations::exists)
+                        .toList()));
         return answer;
+    }
+
+    private static boolean exists(JsonNode shard) {
+        return !shard.path("state").asText().equals(ShardRecord.State.REMOVED.name());
     }
 }

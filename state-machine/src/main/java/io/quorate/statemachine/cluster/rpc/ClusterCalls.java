@@ -373,7 +373,8 @@ public final class ClusterCalls implements AutoCloseable {
     private JsonNode record(NodeWalk walk, ShardId shard) {
         JsonNode metadata = walk.find(List.of(), leaderOf(MetadataShard.ID)).orElseThrow(() -> noLeader(shard, walk));
         List<String> names = new ArrayList<>();
-        for (JsonNode record : call(metadata.path("address").asText(), "shards.list", none(), STEP)
+        ObjectNode wanted = none().put("lookingFor", shard.value());
+        for (JsonNode record : call(metadata.path("address").asText(), "shards.list", wanted, STEP)
                 .path("shards")) {
             String name = record.path("descriptor").path("shard").asText();
             if (name.equals(shard.value())) {

@@ -130,7 +130,7 @@ public final class NodeOperations implements AdminHandler {
         changes.put("node.dismiss", this::dismiss);
         reads.put("routes.list", arguments -> RouteOperations.list(new MetadataShard(metadata())));
         changes.put("routes.change", arguments -> RouteOperations.change(new MetadataShard(metadata()), arguments));
-        reads.put("shards.list", arguments -> cluster().listShards());
+        reads.put("shards.list", arguments -> cluster().listShards(arguments));
         changes.put("cluster.join", this::joinCluster);
         changes.put("cluster.seed", arguments -> cluster().seed(arguments));
         changes.put("shards.create", arguments -> cluster().createShard(arguments));
