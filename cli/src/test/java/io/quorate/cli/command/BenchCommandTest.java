@@ -71,6 +71,9 @@ class BenchCommandTest {
         "bench append --coding 2, takes no options",
         "bench failover --coding 2, takes no options",
         "'bench append --consensus raft,raft', different engines",
+        "'bench idle --shards 100,10', must rise",
+        "bench idle --shards 10001, up to 10000",
+        "bench idle --consensus gossip, has no leader",
     })
     void enginesThatCannotBeMeasuredAreRefusedBeforeAnythingStarts(String command, String message) {
         CommandRun run = CommandRun.of(command.split(" "));

@@ -48,6 +48,22 @@ class BenchRunTest {
 
     @Tag("integration")
     @Test
+    void idleShardsAreMeasuredAtEachStep() throws Exception {
+        String command = "bench idle --consensus paxos --shards 1,20 --settle 0s --duration 1s --json";
+        JsonNode steps = json(run(List.of(QUICK), command.split(" ")).out()).path("steps");
+        assertThat(steps.findValuesAsText("shards")).containsExactly("1", "20");
+        assertThat(steps.findValuesAsText("node")).containsExactly("n1", "n2", "n3", "n1", "n2", "n3");
+        for (String growing : List.of("liveHeapBytes", "openFiles")) {
+            assertThat(steps.at("/0/nodes/0/" + growing).asLong())
+                    .as(growing)
+                    .isPositive()
+                    .isLessThan(steps.at("/1/nodes/0/" + growing).asLong());
+        }
+        assertThatNothingIsLeftBut();
+    }
+
+    @Tag("integration")
+    @Test
     void appendsAreMeasuredAgainstBareRatisAndReported() throws Exception {
         Path file = directory.resolve("bench.json");
         Path page = directory.resolve("bench.html");

@@ -46,6 +46,10 @@ final class RunningQuorate implements RunningSystem {
 
     @Override
     public List<ServerProcess> servers() {
+        return serversOf(nodes, servers);
+    }
+
+    static List<ServerProcess> serversOf(NodeProcesses nodes, int servers) {
         List<ServerProcess> processes = new ArrayList<>();
         for (int node = 1; node <= servers; node++) {
             processes.add(new ServerProcess(

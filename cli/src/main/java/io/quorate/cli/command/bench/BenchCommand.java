@@ -36,6 +36,7 @@ import picocli.CommandLine.Mixin;
             BenchCommand.Append.class,
             BenchCommand.Read.class,
             BenchFailoverCommand.class,
+            BenchIdleCommand.class,
             BenchGossipCommand.class,
             BenchShipCommand.class,
             BenchRaidCommand.class,

@@ -1,0 +1,67 @@
+package io.quorate.cli.bench.quorate;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/** What idle shards cost, for each engine and number of shards. */
+public record IdleReport(List<Step> steps) {
+    private static final double MIB = 1 << 20;
+
+    public IdleReport {
+        steps = List.copyOf(steps);
+    }
+
+    /**
+     * One measurement of all nodes.
+     *
+     * @param shards the data shards, each of which has a replica on every node
+     * @param createSeconds how long it took to create those that the previous step lacked
+     * @param compilerCores what the JIT compilers of all processes together used during the measurement
+     */
+    public record Step(
+            String consensus, int shards, double createSeconds, double compilerCores, List<NodeFootprint> nodes) {
+        public Step {
+            nodes = List.copyOf(nodes);
+        }
+
+        private double highest(ToDoubleFunction<NodeFootprint> figure) {
+            return nodes.stream().mapToDouble(figure).max().orElseThrow();
+        }
+
+        /** Returns the main figures, for a line of progress. */
+        String summary() {
+            return String.format(
+                    Locale.ROOT,
+                    "%d shards: %.3f cores and %.1f MiB of live heap per node",
+                    shards,
+                    highest(NodeFootprint::cores),
+                    highest(NodeFootprint::liveHeapBytes) / MIB);
+        }
+
+        private String row() {
+            return String.format(
+                    Locale.ROOT,
+                    "%-8s %6d %7.3f %14.1f %13.0f %8.0f %11.0f %9.1f s",
+                    consensus,
+                    shards,
+                    highest(NodeFootprint::cores),
+                    highest(NodeFootprint::liveHeapBytes) / MIB,
+                    highest(NodeFootprint::residentBytes) / MIB,
+                    highest(NodeFootprint::threads),
+                    highest(NodeFootprint::openFiles),
+                    createSeconds);
+        }
+    }
+
+    /** Returns the report as a table. */
+    public String text() {
+        return steps.stream()
+                .map(Step::row)
+                .collect(Collectors.joining(
+                        "\n",
+                        "engine   shards   cores  live heap MiB  resident MiB  threads  open files  created in\n",
+                        "\nEach figure is that of the node where it is highest."));
+    }
+}

@@ -1,0 +1,107 @@
+package io.quorate.cli.command.bench;
+
+import io.quorate.cli.bench.quorate.IdleBenchmark;
+import io.quorate.cli.bench.quorate.IdleReport;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
+import io.quorate.cli.node.Preset;
+import io.quorate.cli.process.ProcessCluster;
+import io.quorate.topology.Consensus;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The cost of shards that serve no requests. */
+@Command(
+        name = "idle",
+        description = {
+            "Measures the CPU, memory, threads and open files of three nodes with idle shards.",
+            "",
+            "Adds shards with one key each in steps, and measures after each step. At the end it writes to every shard, and fails if one does not"
+                    + " commit. It needs Linux and the JDK's jcmd."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  quorate bench idle --consensus raft,paxos",
+            "  quorate bench idle --consensus paxos --shards 1,100,1000 --json"
+        })
+final class BenchIdleCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private Output output;
+
+    @Option(
+            names = "--shards",
+            paramLabel = "N",
+            split = ",",
+            defaultValue = "1,100",
+            converter = Converters.Count.class,
+            description = "The number of shards at each step, rising up to 10000. Default: ${DEFAULT-VALUE} shards.")
+    private List<Integer> shards;
+
+    @Option(
+            names = "--preset",
+            paramLabel = "NAME",
+            defaultValue = "many-shards",
+            description = "Settings of the nodes: lan or many-shards. Default: ${DEFAULT-VALUE}.")
+    private Preset preset;
+
+    @Option(
+            names = "--settle",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            converter = Converters.TimeOrNone.class,
+            description =
+                    "How long to wait before each measurement; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration settle;
+
+    @Option(
+            names = "--duration",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            converter = Converters.Time.class,
+            description = "How long each measurement lasts; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration duration;
+
+    @Mixin
+    private BenchEngines engines;
+
+    @Mixin
+    private BenchNodes nodes;
+
+    @Override
+    public Integer call() {
+        IdleBenchmark benchmark = benchmark();
+        List<IdleReport.Step> steps = new ArrayList<>();
+        for (Consensus engine : engines.withLeader()) {
+            Path directory = nodes.directory("idle-" + engine.engine());
+            steps.addAll(BenchNodes.measure(
+                    () -> benchmark.run(engine, ProcessCluster.open(directory, nodes.keep()), nodes.arguments())));
+        }
+        IdleReport report = new IdleReport(steps);
+        output.print(report, report.text());
+        return ExitCode.OK.status();
+    }
+
+    private IdleBenchmark benchmark() {
+        try {
+            return new IdleBenchmark(shards, preset, settle, duration, output::progress);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--shards: " + e.getMessage(), e);
+        }
+    }
+}
