@@ -53,6 +53,7 @@ final class NodeSampler {
             }
         }
         replicas.forEach(replica -> replica.members().forEach(member -> addresses.put(member.id(), member.address())));
+        addresses.replaceAll(node.shards().addresses()::addressOf);
         addresses.put(node.self(), node.address());
         return new LocalSample(addresses, replicas, suspected());
     }
