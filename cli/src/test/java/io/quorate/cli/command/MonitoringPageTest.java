@@ -73,6 +73,7 @@ class MonitoringPageTest {
         String options = " --server " + servers;
         run("init" + options);
         run("shards create orders --replicas " + NODES + options);
+        run("shards create carts --consensus gossip --replicas " + NODES + options);
         run("standby create copy --replicas 1" + options);
         run("standby attach orders " + servers + " --as copy" + options);
         run("archive start orders " + directory.resolve("archive") + options);
