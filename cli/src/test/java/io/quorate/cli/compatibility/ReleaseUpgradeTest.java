@@ -60,6 +60,7 @@ class ReleaseUpgradeTest {
         upgrade("n1");
         lead("n1");
         exchangeData(release, current, "new-leader");
+        assertOldNodesAreUnknownToTheMonitor();
         upgrade("n2");
         lead("n3");
         exchangeData(current, release, "old-leader");
@@ -155,6 +156,12 @@ class ReleaseUpgradeTest {
         eventually().untilAsserted(() -> assertThat(
                         run(reader, "nodes list").path("nodes").findValuesAsText("answers"))
                 .containsExactly("true", "true", "true"));
+    }
+
+    private void assertOldNodesAreUnknownToTheMonitor() {
+        eventually().untilAsserted(() -> assertThat(
+                        run(current, "status").at("/health/nodes").findValuesAsText("cause"))
+                .containsExactly("NONE", "NO_MONITOR", "NO_MONITOR"));
     }
 
     private void awaitHealthy(Build build) {
