@@ -7,6 +7,7 @@ import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.slot.Slot;
@@ -86,7 +87,9 @@ public final class StandbyShippers implements AutoCloseable {
         if (!closed) {
             wanted.forEach((key, source) -> running.computeIfAbsent(key, absent -> begin(source, key.condition())));
         }
-        pushBack(shards);
+        pushBack(shards.stream()
+                .filter(shard -> shard.ordering() == Ordering.TOTAL)
+                .toList());
     }
 
     /**

@@ -34,6 +34,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.WriteConcern;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -138,6 +140,11 @@ class FailoverEnduranceTest {
         }
         eventually("zero lag").untilAsserted(this::checkConverged);
         checkFlat(footprints.get(FAULTS / 3), footprints.get(FAULTS - 1));
+        try (Stream<String> log = Files.lines(nodes.process(1).spec().log())) {
+            assertThat(log.filter(line -> line.contains("ERROR PeriodicWork")).limit(5))
+                    .as("background tasks that threw")
+                    .isEmpty();
+        }
     }
 
     private static ConditionFactory eventually(String what) {
