@@ -152,6 +152,18 @@ class MultiMasterCoreTest {
     }
 
     @Test
+    void aLateAnswerToAnEarlierSearchDoesNotMoveTheClient() {
+        submit();
+        serves(1);
+        sentTo(1);
+        pass(300 * MILLI);
+
+        serves(2);
+
+        assertThat(core.leader()).contains(at(1));
+    }
+
+    @Test
     void aRejectedAppendTriesEveryReplicaInTurn() {
         Append append = submit();
         serves(1, 2, 3);

@@ -219,7 +219,9 @@ final class LeaderSearch {
 
     private boolean isAwaited(String address) {
         Node node = node(address);
-        return node.asked && node.standing != Standing.UNREACHABLE;
+        // A late answer to an earlier search may arrive before the replica in use has been asked again.
+        boolean inUse = node.standing == Standing.SERVES && leader.equals(Optional.of(address));
+        return inUse || node.asked && node.standing != Standing.UNREACHABLE;
     }
 
     /** Takes over what an answer says of peers; false if one of them was not known. */
