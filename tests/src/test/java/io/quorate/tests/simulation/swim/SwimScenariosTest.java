@@ -256,4 +256,23 @@ class SwimScenariosTest {
         return new SwimSettings(
                 lan.period(), lan.probeTimeout(), 3, lan.gossipInterval(), 4, interval, retention, true);
     }
+
+    /** As in a new cluster: three nodes know each other, and only the metadata shard's leader knows the other two. */
+    @Test
+    void fiveMembersThatJoinTogetherAgreeWithoutWaitingForThePeriodicExchange() {
+        List<Integer> slowSeeds = new ArrayList<>();
+        for (int seed = 0; seed < Integer.getInteger("quorate.seeds", 300); seed++) {
+            cluster = new SwimCluster(new Simulator(seed), 5, SwimSettings.lan());
+            int[][] seeds = {{1, 2, 3, 4}, {0, 2}, {0, 1}, {}, {}};
+            for (int host = 0; host < seeds.length; host++) {
+                cluster.start(host, SwimCluster.peer(host, 1), seeds[host]);
+                cluster.simulator.runFor(cluster.simulator.between(0, 700));
+            }
+            if (!cluster.within(10, cluster::agrees)) {
+                slowSeeds.add(seed);
+            }
+        }
+
+        assertThat(slowSeeds).isEmpty();
+    }
 }
