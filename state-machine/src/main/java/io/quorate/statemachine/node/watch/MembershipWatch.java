@@ -10,6 +10,7 @@ import io.quorate.wal.engine.MembershipProvider;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.membership.MembershipPreset;
 import io.quorate.wal.membership.MembershipService;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MembershipWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MembershipWatch.class);
+    private static final int SHARDS_PER_POLL = 50;
 
     private final Optional<MembershipProvider> provider = ServiceLoader.load(
                     MembershipProvider.class, MembershipProvider.class.getClassLoader())
@@ -35,6 +37,8 @@ public final class MembershipWatch implements AutoCloseable {
     /** Guarded by this. */
     private boolean closed;
 
+    private final Set<String> peers = new TreeSet<>();
+    private int pollsToSkip;
     private Set<String> seeds = Set.of();
     private List<NodeRecord> nodes = List.of();
     private Optional<Lsn> nodesReadAt = Optional.empty();
@@ -52,8 +56,8 @@ public final class MembershipWatch implements AutoCloseable {
     /** Starts the member if it has not started, and updates its seeds. */
     public void poll(NodeIdentity self, ShardHost host) {
         start(self, host).ifPresent(member -> {
-            Set<String> next = new TreeSet<>();
-            host.all().forEach(shard -> shard.status().peers().forEach(peer -> next.add(peer.address())));
+            readPeers(host);
+            Set<String> next = new TreeSet<>(peers);
             readNodes(host);
             for (NodeRecord node : nodes) {
                 node.removed().forEach(member::evict);
@@ -74,6 +78,16 @@ public final class MembershipWatch implements AutoCloseable {
                     self.cluster().orElseThrow(), self.peer(), address, preset, host.transportOf(protocol.name())));
         }
         return service;
+    }
+
+    /** Reads the peers of all shards; less often with many shards, so that the cost per second is bounded. */
+    private void readPeers(ShardHost host) {
+        if (--pollsToSkip < 0) {
+            Collection<HostedShard> shards = host.all();
+            peers.clear();
+            shards.forEach(shard -> shard.status().peers().forEach(peer -> peers.add(peer.address())));
+            pollsToSkip = shards.size() / SHARDS_PER_POLL;
+        }
     }
 
     /** Reads the registered nodes, but only on the leader and only if the metadata has changed. */

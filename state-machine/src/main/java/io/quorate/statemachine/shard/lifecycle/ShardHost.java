@@ -52,8 +52,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /** The space that opening a shard may take on a disk that was full. */
     private static final long REOPEN_BYTES = 16 << 20;
 
-    /** A tick visits every shard, so ticks are at least this far apart for each: 100 ms with a thousand shards. */
-    private static final long TICK_NANOS_PER_SHARD = 100_000;
+    /** A tick visits every shard, so ticks are at least this far apart for each: 250 ms with a thousand shards. */
+    private static final long TICK_NANOS_PER_SHARD = 250_000;
 
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 

@@ -103,7 +103,7 @@ final class SoleProcess implements AddressExchange.Owner {
         for (ShardDescriptor descriptor : lives.descriptors()) {
             List<Peer> configured = lives.served()
                     .find(descriptor.groupId())
-                    .map(hosted -> hosted.shard().status().peers())
+                    .map(hosted -> addresses.locate(hosted.shard().group().peers()))
                     .orElse(List.of());
             members.addAll(configured.isEmpty() ? addresses.locate(descriptor.peers()) : configured);
         }

@@ -103,6 +103,9 @@ final class ConcernWaiter {
     void expire(long nowNanos) {
         List<Round> late;
         synchronized (this) {
+            if (rounds.isEmpty()) {
+                return;
+            }
             late = rounds.values().stream()
                     .filter(round -> round.waiting.stream()
                             .anyMatch(wide -> wide.append().isExpired(nowNanos)))
