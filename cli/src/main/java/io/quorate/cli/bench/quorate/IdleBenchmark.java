@@ -6,6 +6,7 @@ import io.quorate.cli.bench.measure.CpuSplit;
 import io.quorate.cli.bench.system.ServerProcess;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.node.Preset;
+import io.quorate.cli.process.CompilerUsage;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.ClientConfig;
@@ -46,7 +47,7 @@ public record IdleBenchmark(
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** A shard writes one checkpoint after its last write. With the default interval, that would fall into the measurement. */
-    private static final String EARLY_CHECKPOINT = "checkpoint:\n  interval: 2s\n";
+    private static final String NO_CHECKPOINT = "checkpoint:\n  interval: 24h\n";
 
     public IdleBenchmark {
         counts = List.copyOf(counts);
@@ -61,7 +62,7 @@ public record IdleBenchmark(
     /** Measures one engine, and ends the processes. */
     public List<IdleReport.Step> run(Consensus consensus, ProcessCluster processes, List<String> jvmArgs)
             throws IOException, InterruptedException {
-        String settings = "preset: " + preset + "\n" + EARLY_CHECKPOINT;
+        String settings = "preset: " + preset + "\n" + NO_CHECKPOINT;
         try (NodeProcesses nodes = new NodeProcesses(processes, NODES, jvmArgs, settings)) {
             try (ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), TIMEOUT, log::info)) {
                 nodes.found(admin, NODES, NODES);
@@ -117,15 +118,22 @@ public record IdleBenchmark(
         List<ServerProcess> servers = RunningQuorate.serversOf(nodes, NODES);
         CpuMeter meter = new CpuMeter(servers);
         TimeUnit.MILLISECONDS.sleep(settle.toMillis());
+        List<CompilerUsage> compilers =
+                servers.stream().map(server -> new CompilerUsage(server.pid())).toList();
+        double[] compiledBefore =
+                compilers.stream().mapToDouble(CompilerUsage::seconds).toArray();
         CpuMeter.Sample before = meter.sample();
         TimeUnit.MILLISECONDS.sleep(duration.toMillis());
         CpuSplit cpu = meter.between(before, meter.sample());
+        double[] compiledAfter =
+                compilers.stream().mapToDouble(CompilerUsage::seconds).toArray();
         List<NodeFootprint> footprints = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
+            double compilerCores = (compiledAfter[i] - compiledBefore[i]) / (duration.toNanos() / 1e9);
             footprints.add(
-                    NodeFootprint.of(servers.get(i).pid(), cpu.processes().get(i)));
+                    NodeFootprint.of(servers.get(i).pid(), cpu.processes().get(i), compilerCores));
         }
-        return new IdleReport.Step(consensus.engine(), shards, createSeconds, cpu.compilerCores(), footprints);
+        return new IdleReport.Step(consensus.engine(), shards, createSeconds, footprints);
     }
 
     private static void writeToEach(NodeProcesses nodes, int from, int to) {

@@ -18,10 +18,8 @@ public record IdleReport(List<Step> steps) {
      *
      * @param shards the data shards, each of which has a replica on every node
      * @param createSeconds how long it took to create those that the previous step lacked
-     * @param compilerCores what the JIT compilers of all processes together used during the measurement
      */
-    public record Step(
-            String consensus, int shards, double createSeconds, double compilerCores, List<NodeFootprint> nodes) {
+    public record Step(String consensus, int shards, double createSeconds, List<NodeFootprint> nodes) {
         public Step {
             nodes = List.copyOf(nodes);
         }
@@ -34,19 +32,21 @@ public record IdleReport(List<Step> steps) {
         String summary() {
             return String.format(
                     Locale.ROOT,
-                    "%d shards: %.3f cores and %.1f MiB of live heap per node",
+                    "%d shards: %.3f cores (%.3f without the JIT) and %.1f MiB of live heap per node",
                     shards,
                     highest(NodeFootprint::cores),
+                    highest(NodeFootprint::coresWithoutJit),
                     highest(NodeFootprint::liveHeapBytes) / MIB);
         }
 
         private String row() {
             return String.format(
                     Locale.ROOT,
-                    "%-8s %6d %7.3f %14.1f %13.0f %8.0f %11.0f %9.1f s",
+                    "%-8s %6d %7.3f %12.3f %14.1f %13.0f %8.0f %11.0f %9.1f s",
                     consensus,
                     shards,
                     highest(NodeFootprint::cores),
+                    highest(NodeFootprint::coresWithoutJit),
                     highest(NodeFootprint::liveHeapBytes) / MIB,
                     highest(NodeFootprint::residentBytes) / MIB,
                     highest(NodeFootprint::threads),
@@ -61,7 +61,7 @@ public record IdleReport(List<Step> steps) {
                 .map(Step::row)
                 .collect(Collectors.joining(
                         "\n",
-                        "engine   shards   cores  live heap MiB  resident MiB  threads  open files  created in\n",
+                        "engine   shards   cores  without JIT  live heap MiB  resident MiB  threads  open files  created in\n",
                         "\nEach figure is that of the node where it is highest."));
     }
 }

@@ -14,20 +14,37 @@ import java.util.stream.Stream;
  * What one node process uses.
  *
  * @param cores CPU seconds per second
+ * @param compilerCores the part of that which the JIT compilers used; they go on for minutes after a start
  * @param liveHeapBytes the objects that survive a full collection
  * @param residentBytes all memory of the process, before that collection
  */
 public record NodeFootprint(
-        String node, double cores, long liveHeapBytes, long residentBytes, long threads, long openFiles) {
+        String node,
+        double cores,
+        double compilerCores,
+        long liveHeapBytes,
+        long residentBytes,
+        long threads,
+        long openFiles) {
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("^Total +\\d+ +(\\d+)$", Pattern.MULTILINE);
     private static final long JCMD_SECONDS = 60;
 
     /** Measures a JVM on this machine, which pauses for a full collection. This needs {@code /proc} and the JDK's {@code jcmd}. */
-    static NodeFootprint of(long pid, ProcessCpu cpu) throws IOException, InterruptedException {
+    static NodeFootprint of(long pid, ProcessCpu cpu, double compilerCores) throws IOException, InterruptedException {
         long threads = countInProc(pid, "task");
         long openFiles = countInProc(pid, "fd");
         return new NodeFootprint(
-                cpu.name(), cpu.cores(), measureHeap(pid), cpu.residentBytes().orElse(0), threads, openFiles);
+                cpu.name(),
+                cpu.cores(),
+                compilerCores,
+                measureHeap(pid),
+                cpu.residentBytes().orElse(0),
+                threads,
+                openFiles);
+    }
+
+    double coresWithoutJit() {
+        return Math.max(0, cores - compilerCores);
     }
 
     private static long countInProc(long pid, String directory) throws IOException {

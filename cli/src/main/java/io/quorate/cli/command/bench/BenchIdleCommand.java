@@ -63,7 +63,7 @@ final class BenchIdleCommand implements Callable<Integer> {
     @Option(
             names = "--settle",
             paramLabel = "TIME",
-            defaultValue = "10s",
+            defaultValue = "30s",
             converter = Converters.TimeOrNone.class,
             description =
                     "How long to wait before each measurement; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
