@@ -18,6 +18,9 @@ class PaxosShardsTest {
     class Standbys extends StandbyTest {}
 
     @Nested
+    class Archives extends ArchiverTest {}
+
+    @Nested
     class Checkpoints extends SnapshotInstallTest {}
 
     @Nested
