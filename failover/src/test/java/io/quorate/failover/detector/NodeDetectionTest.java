@@ -148,6 +148,20 @@ class NodeDetectionTest {
     }
 
     @Test
+    void aCutOffObserverBlamesNoOlderNodeAlthoughNoneCanVouchForAnother() {
+        n2.monitored = false;
+        n3.monitored = false;
+        cluster.run(2000);
+        n2.killed = true; // a firewall rejects on one link, and drops on the other
+        n1.unreachable.add(peer(3));
+        cluster.run(8000);
+        n2.killed = false;
+        cluster.heal();
+        cluster.run(8000);
+        assertThat(n1.history(2)).isEqualTo(n1.history(3)).containsExactly(Health.UNKNOWN);
+    }
+
+    @Test
     void aBriefLossOfTheMajorityDoesNotRestartTheTimeOfAFailure() {
         n3.killed = true;
         cluster.run(3000);
