@@ -170,14 +170,16 @@ public final class Demo {
                 voters.add(new DemoReport.Voter(node, 0, "", held.entries(), held.found()));
             }
         }
-        Map<String, JsonNode> digests = admin.digests(SHARD);
-        voters.replaceAll(voter -> new DemoReport.Voter(
+        return DemoReport.atOneLsn(() -> withDigests(voters, admin.digests(SHARD)));
+    }
+
+    private static List<DemoReport.Voter> withDigests(List<DemoReport.Voter> voters, Map<String, JsonNode> digests) {
+        return voters.stream().map(voter -> new DemoReport.Voter(
                 voter.node(),
                 digests.get(voter.node()).path("lsn").asLong(),
                 digests.get(voter.node()).path("sha256").asText(),
                 voter.entries(),
-                voter.found()));
-        return voters;
+                voter.found())).toList();
     }
 
     private DemoReport compare(

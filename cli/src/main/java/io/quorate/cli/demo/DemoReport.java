@@ -1,6 +1,7 @@
 package io.quorate.cli.demo;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * What the demonstration found.
@@ -33,10 +34,24 @@ public record DemoReport(
 
     /** How many voters there are once one was added and one removed. */
     private static final int VOTERS = 3;
+    private static final int MAX_READINGS = 5;
 
     /** The fewest acknowledged entries that one of them holds; 0 without voters. */
     static int found(List<Voter> voters) {
         return voters.stream().mapToInt(Voter::found).min().orElse(0);
+    }
+
+    /** Reads the voters again while their LSNs differ, because an idle writer's keep-alive can be applied between two of the reads. */
+    static List<Voter> atOneLsn(Supplier<List<Voter>> reading) {
+        List<Voter> voters = reading.get();
+        for (int i = 1; i < MAX_READINGS && !haveOneLsn(voters); i++) {
+            voters = reading.get();
+        }
+        return voters;
+    }
+
+    private static boolean haveOneLsn(List<Voter> voters) {
+        return voters.stream().map(Voter::lsn).distinct().count() == 1;
     }
 
     /** True if everything sent was acknowledged, every voter holds all of it and nothing else, and all have one state. */
@@ -46,7 +61,7 @@ public record DemoReport(
                 && voters.stream().allMatch(voter -> voter.entries() == sent && voter.found() == acknowledged)
                 && voters.stream().noneMatch(voter -> voter.digest().isEmpty())
                 && voters.stream().map(Voter::digest).distinct().count() == 1
-                && voters.stream().map(Voter::lsn).distinct().count() == 1;
+                && haveOneLsn(voters);
     }
 
     /**

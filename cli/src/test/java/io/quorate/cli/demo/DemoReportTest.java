@@ -26,6 +26,14 @@ class DemoReportTest {
         assertThat(DemoReport.found(three())).isEqualTo(SENT);
     }
 
+    @Test
+    void votersAreReadAgainAfterAKeepAliveButALastingDifferenceIsReported() {
+        List<Voter> uneven = three();
+        uneven.set(0, new Voter("n2", 103, "abc", SENT, SENT));
+        assertThat(DemoReport.atOneLsn(List.of(uneven, three()).iterator()::next)).isEqualTo(three());
+        assertThat(DemoReport.atOneLsn(() -> uneven)).isEqualTo(uneven);
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "an acknowledged entry is missing,  104, abc, 99,  99",
