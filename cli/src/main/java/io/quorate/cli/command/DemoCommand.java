@@ -51,6 +51,9 @@ import picocli.CommandLine.Spec;
         },
         subcommands = {DemoRaidCommand.class, DemoFailoverCommand.class})
 final class DemoCommand implements Callable<Integer> {
+    /** Keeps the default run within the default timeout as the project grows. */
+    private static final int DEFAULT_LINES = 100_000;
+
     @Spec
     private CommandSpec spec;
 
@@ -60,7 +63,8 @@ final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--input",
             paramLabel = "FILE",
-            description = "What to feed, a line an entry. Default: the project's own sources and documents.")
+            description =
+                    "What to feed, a line an entry. Default: 100,000 lines of the project's sources and documents.")
     private Path input;
 
     @Mixin
@@ -114,7 +118,9 @@ final class DemoCommand implements Callable<Integer> {
         }
         List<Bytes> entries = input != null
                 ? DemoInputs.ofFile(input)
-                : DemoInputs.ofProject(projectRoot(System.getenv("QUORATE_HOME")));
+                : DemoInputs.ofProject(projectRoot(System.getenv("QUORATE_HOME"))).stream()
+                        .limit(DEFAULT_LINES)
+                        .toList();
         if (entries.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--input: the file is empty");
         }

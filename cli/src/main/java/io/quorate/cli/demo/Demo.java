@@ -174,12 +174,14 @@ public final class Demo {
     }
 
     private static List<DemoReport.Voter> withDigests(List<DemoReport.Voter> voters, Map<String, JsonNode> digests) {
-        return voters.stream().map(voter -> new DemoReport.Voter(
-                voter.node(),
-                digests.get(voter.node()).path("lsn").asLong(),
-                digests.get(voter.node()).path("sha256").asText(),
-                voter.entries(),
-                voter.found())).toList();
+        return voters.stream()
+                .map(voter -> new DemoReport.Voter(
+                        voter.node(),
+                        digests.get(voter.node()).path("lsn").asLong(),
+                        digests.get(voter.node()).path("sha256").asText(),
+                        voter.entries(),
+                        voter.found()))
+                .toList();
     }
 
     private DemoReport compare(

@@ -34,6 +34,7 @@ public record DemoReport(
 
     /** How many voters there are once one was added and one removed. */
     private static final int VOTERS = 3;
+
     private static final int MAX_READINGS = 5;
 
     /** The fewest acknowledged entries that one of them holds; 0 without voters. */

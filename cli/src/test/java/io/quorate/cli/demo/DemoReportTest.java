@@ -30,7 +30,8 @@ class DemoReportTest {
     void votersAreReadAgainAfterAKeepAliveButALastingDifferenceIsReported() {
         List<Voter> uneven = three();
         uneven.set(0, new Voter("n2", 103, "abc", SENT, SENT));
-        assertThat(DemoReport.atOneLsn(List.of(uneven, three()).iterator()::next)).isEqualTo(three());
+        assertThat(DemoReport.atOneLsn(List.of(uneven, three()).iterator()::next))
+                .isEqualTo(three());
         assertThat(DemoReport.atOneLsn(() -> uneven)).isEqualTo(uneven);
     }
 
