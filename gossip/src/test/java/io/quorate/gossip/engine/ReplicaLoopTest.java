@@ -213,7 +213,7 @@ class ReplicaLoopTest {
         close();
         open();
         CompletableFuture<AppendOutcome> first = put();
-        loop.configure(ALL).join();
+        assertThat(loop.awaitApplied(FIRST_OF_A, Duration.ZERO)).failsWithin(LONG);
         receive(B, System.currentTimeMillis() - DAY_MILLIS);
 
         assertRejected(first, RejectReason.UNAVAILABLE, "clock is ahead");
