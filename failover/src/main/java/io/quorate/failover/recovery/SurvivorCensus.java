@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.recovery.MetadataRepair;
 import io.quorate.statemachine.cluster.recovery.NodeInventory;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
+import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
@@ -259,6 +260,9 @@ final class SurvivorCensus {
 
     JsonNode call(PeerId survivor, String operation, ObjectNode arguments, Duration timeout) {
         return calls.call(
-                addresses.get(survivor), operation, arguments.deepCopy().put("peer", survivor.toString()), timeout);
+                addresses.get(survivor),
+                operation,
+                AdminRecipient.name(survivor.node(), arguments).put("peer", survivor.toString()),
+                timeout);
     }
 }

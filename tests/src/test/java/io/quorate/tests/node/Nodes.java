@@ -77,6 +77,11 @@ final class Nodes implements AutoCloseable {
         return startCopy(name, name);
     }
 
+    void startAt(String name, String address) throws IOException {
+        addresses.put(name, address);
+        start(name);
+    }
+
     /** Starts a node on a directory of another name than its own, and at an address of its own. */
     String startCopy(String name, String node) throws IOException {
         String address = addresses.computeIfAbsent(

@@ -80,6 +80,26 @@ class SoleSurvivorTest {
         }
     }
 
+    @Test
+    void aSurvivorAtALostNodesAddressRecovers(@TempDir Path directory) throws IOException {
+        try (LossScenario cluster = new LossScenario(directory, "n1 n2 n3")) {
+            ShardId shard = cluster.create("raft", Consensus.RAFT, "n1 n2 n3");
+            cluster.put(shard, 0, 1, "n1");
+            String taken = cluster.nodes.address("n2");
+            Awaitility.await().atMost(Nodes.PATIENCE).until(() -> cluster.host("n1")
+                    .shards()
+                    .addresses()
+                    .nodesAt(taken)
+                    .contains(new NodeId("n2")));
+            cluster.stop("n1 n2 n3");
+            cluster.nodes.startAt("n1", taken);
+
+            assertThat(cluster.recover("n2 n3", step -> {}).failures()).isEmpty();
+
+            cluster.assertHas(shard, 1);
+        }
+    }
+
     private static ShardId loseTheOthersAfterChangesThatTheSurvivorsMetadataLacks(LossScenario cluster, ShardId gossip)
             throws IOException {
         cluster.admin.transferLeadership(ShardId.METADATA, new NodeId("n2"));
