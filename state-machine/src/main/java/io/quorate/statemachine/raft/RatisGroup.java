@@ -87,7 +87,7 @@ final class RatisGroup implements ConsensusGroup {
         @Override
         public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
             super.notifyServerShutdown(role, allServer);
-            if (!allServer && view.isOutsideConfiguration()) {
+            if (!allServer && view.isOutsideConfiguration() && !context.health().isLogBroken()) {
                 reopen.run();
             }
         }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.raft.sync.VoteMirror;
+import io.quorate.statemachine.shard.lifecycle.ReplicaLogs;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
@@ -14,6 +16,8 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.WriteConcern;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -180,6 +184,21 @@ class JointElectionTest {
         cluster.leader(shard).membership().put(newcomer, TIMEOUT).join();
 
         Replicas.assertEqualState(cluster, shard);
+    }
+
+    @Test
+    void aNewcomerWhoseDiskFailedStaysClosedWhenItIsAddedAgain() throws IOException {
+        HostedShard failing = cluster.shard("n4", shard);
+        Path vote = cluster.directory("n4").resolve("raft/" + shard.groupId() + "/current/" + VoteMirror.FILE_NAME);
+        Files.delete(vote);
+        Files.createDirectory(vote); // The leader's term cannot be stored.
+        leader.membership().put(newcomer, TIMEOUT);
+        await().atMost(TIMEOUT).until(() -> ReplicaLogs.isClosed(failing));
+        Files.delete(vote);
+
+        cluster.open("n4", shard);
+
+        assertThat(cluster.shard("n4", shard).status().health().toString()).contains("check the disk");
     }
 
     @Test

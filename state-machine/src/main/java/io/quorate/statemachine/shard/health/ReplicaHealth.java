@@ -127,6 +127,11 @@ public final class ReplicaHealth {
         return ranOutOfSpace && !logBroken && !closing && refusal.isEmpty();
     }
 
+    /** Returns true if the log failed for another reason than a full disk. Reopening it could count entries that never reached the disk. */
+    public synchronized boolean isLogBroken() {
+        return logBroken;
+    }
+
     /** What stands still now, if anything; returns what did before. */
     public synchronized Optional<ProgressWatch.Finding> standsStill(Optional<ProgressWatch.Finding> now) {
         Optional<ProgressWatch.Finding> before = standstill;

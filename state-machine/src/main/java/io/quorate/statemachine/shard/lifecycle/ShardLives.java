@@ -5,6 +5,7 @@ import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.apply.SkipRefusedException;
 import io.quorate.statemachine.shard.health.HaltedEntry;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
@@ -281,7 +282,10 @@ final class ShardLives {
                 reopen(known); // its removal broke off before anything was deleted
             } else if (!founds
                     && engine(descriptor) instanceof PortEngine port
-                    && port.hasClosed(descriptor.groupId())) {
+                    && port.hasClosed(descriptor.groupId())
+                    && served.health(descriptor.groupId())
+                            .filter(ReplicaHealth::isLogBroken)
+                            .isEmpty()) {
                 reopen(known); // it is being added again
             }
             return;

@@ -42,7 +42,9 @@ class ReplicaHealthTest {
         health.park(new Lsn(7), 9, FULL);
         health.logFailed(FULL);
         assertThat(health.ranOutOfSpace()).isTrue();
+        assertThat(health.isLogBroken()).isFalse();
         health.logFailed(BROKEN);
+        assertThat(health.isLogBroken()).isTrue();
         assertThat(health.ranOutOfSpace()).isFalse();
     }
 
