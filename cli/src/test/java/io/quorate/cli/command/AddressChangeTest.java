@@ -143,6 +143,7 @@ class AddressChangeTest {
             three.put(Bytes.utf8("key"), Bytes.utf8("the client follows"));
         }
 
+        assertThat(nodes.run("leader balance --dry-run")).doesNotContain("n3");
         assertThat(nodes.attempt("status").out()).contains("3 of 4 nodes up", "n3 does not answer");
         assertThat(nodes.attempt("kv put three key value --concern all --timeout 2s")
                         .status())

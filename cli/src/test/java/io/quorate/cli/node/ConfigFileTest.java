@@ -45,6 +45,19 @@ class ConfigFileTest {
     }
 
     @Test
+    void seedsAreOptionalAndEachIsChecked() {
+        Path file = Path.of("node.yaml");
+        String node = "node: n1\nlisten: 127.0.0.1:7001\ndataDirectory: data\n";
+
+        assertThat(ConfigFile.parse(file, node).seeds()).isEmpty();
+        assertThat(ConfigFile.parse(file, node + "seeds: ['http://n2.invalid:7002/', '[::1]:7003']")
+                        .seeds())
+                .containsExactly("n2.invalid:7002", "[::1]:7003");
+        assertThatThrownBy(() -> ConfigFile.parse(file, node + "seeds: [n2]"))
+                .hasMessageContainingAll("'seeds'", "host:port");
+    }
+
+    @Test
     void threeSettingsAreEnoughAndTheRestHasDefaults() {
         DaemonConfig config = parse(GOOD);
         assertThat(config.node()).isEqualTo(new NodeId("n1"));

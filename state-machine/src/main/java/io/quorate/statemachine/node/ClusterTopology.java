@@ -198,7 +198,13 @@ public final class ClusterTopology {
             create(create);
             members.created(create.shard(), create.form());
         } else if (step instanceof Step.Add add) {
-            members.add(add.shard(), registered(add.node(), add.role()).address(), add.role());
+            Peer peer = registered(add.node(), add.role());
+            // Whichever node answers at the address is added, so check that it is this one.
+            calls.eventually(
+                    System.nanoTime() + ClusterCalls.STEP.toNanos(),
+                    "node " + add.node(),
+                    () -> calls.call(peer, "hello", ClusterCalls.none(), ClusterCalls.STEP));
+            members.add(add.shard(), peer.address(), add.role());
         } else if (step instanceof Step.Remove remove) {
             members.remove(remove.shard(), remove.node());
         } else if (step instanceof Step.Stripe stripe) {

@@ -105,8 +105,8 @@ final class MemberChanges {
     }
 
     private static List<LeaderSpread.Led> led(List<JsonNode> nodes) {
-        Set<String> addresses =
-                nodes.stream().map(node -> node.path("address").asText()).collect(Collectors.toSet());
+        Set<String> answering =
+                nodes.stream().map(node -> node.path("peer").asText()).collect(Collectors.toSet());
         return nodes.stream()
                 .flatMap(node -> StreamSupport.stream(node.path("shards").spliterator(), false))
                 .filter(replica -> replica.path("leads").asBoolean())
@@ -114,7 +114,8 @@ final class MemberChanges {
                         new ShardId(leader.path("shard").asText()),
                         PeerId.parse(leader.path("self").asText()).node(),
                         ClusterCalls.members(leader).stream()
-                                .filter(peer -> peer.role() == Role.VOTER && addresses.contains(peer.address()))
+                                .filter(peer -> peer.role() == Role.VOTER
+                                        && answering.contains(peer.id().toString()))
                                 .map(peer -> peer.id().node())
                                 .toList()))
                 .toList();
