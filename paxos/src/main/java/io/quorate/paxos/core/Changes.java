@@ -30,6 +30,7 @@ final class Changes {
     private static final class Request {
         long id;
         long startedAt;
+        long subjectSeenAt;
         long timeoutMillis;
         Stage stage;
         Leadership leadership;
@@ -74,6 +75,7 @@ final class Changes {
             request = plan(change);
             request.id = id;
             request.startedAt = context.now;
+            request.subjectSeenAt = context.now;
             request.timeoutMillis = timeoutMillis;
         } catch (MembershipException refused) {
             context.emit(
@@ -163,7 +165,7 @@ final class Changes {
         } else if (request.stage == Stage.CONFIRMING && request.leadership.reads.isConfirmed(request.probe)) {
             finish(Optional.empty());
         } else if (request.stage == Stage.CATCHING_UP) {
-            pauseIfCaughtUp();
+            awaitCatchUp();
         } else if (request.stage == Stage.DRAINING || request.stage == Stage.HANDED_OVER) {
             handOverIfDrained();
         }
@@ -173,6 +175,18 @@ final class Changes {
         long grace = request.stage == Stage.CATCHING_UP ? UNREACHABLE_TIMEOUTS : 0;
         return !context.reaches(request.subject)
                 && context.elapsed(request.startedAt, grace * context.settings.electionTimeoutMillis());
+    }
+
+    /** A change may have minutes for its catch-up, and a peer that died must not block all other changes for that long. */
+    private void awaitCatchUp() {
+        if (isSubjectCaughtUp() || context.reaches(request.subject)) {
+            request.subjectSeenAt = context.now;
+        }
+        if (context.elapsed(request.subjectSeenAt, context.settings.stallTimeoutMillis())) {
+            fail(Fate.PASSING, request.subject + " cannot be reached, so it did not catch up");
+        } else {
+            pauseIfCaughtUp();
+        }
     }
 
     private void pauseIfCaughtUp() {

@@ -63,6 +63,25 @@ class ReconfigurationTest {
     }
 
     @Test
+    void aNewcomerThatDiesWhileItCatchesUpDoesNotBlockOtherChanges() {
+        ScriptedNode newcomer = group.join(ScriptedGroup.peer(3, Role.VOTER));
+        newcomer.diskHangs = true;
+        group.leader()
+                .replica
+                .change(group.now, 100, new Change.Put(newcomer.peer, Optional.empty()), 1000 * ScriptedGroup.TIMEOUT);
+        group.run(100 * ScriptedGroup.TIMEOUT);
+        group.crash(newcomer);
+        group.run(ScriptedGroup.TIMEOUT);
+        assertThat(group.leader().emitted(Action.Finished.class))
+                .as("after a short outage")
+                .isEmpty();
+
+        group.run(100 * ScriptedGroup.TIMEOUT);
+        assertThat(group.remove(group.node(2))).isEmpty();
+        assertThat(group.leader().replica.view().configuration().voters()).isEqualTo(2);
+    }
+
+    @Test
     void anObserverGetsTheLogButCompletesNoQuorumUntilItIsPromoted() {
         group = ScriptedGroup.led(2);
         ScriptedNode observer = group.join(ScriptedGroup.peer(2, Role.OBSERVER));
