@@ -135,18 +135,18 @@ public final class FailoverPlanner {
     }
 
     public void succeeded(FailoverAction action) {
-        memory.ended(action);
+        memory.ended(action, true);
         memory.succeeded(action);
     }
 
     public void failed(FailoverAction action, String why) {
-        memory.ended(action);
+        memory.ended(action, false);
         memory.failed(action, why);
     }
 
     /** Reports that an action was interrupted, which does not count against it. */
     public void stopped(FailoverAction action) {
-        memory.ended(action);
+        memory.ended(action, false);
     }
 
     /** Returns true if the last attempt at such an action failed. */

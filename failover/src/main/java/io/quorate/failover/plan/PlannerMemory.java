@@ -56,11 +56,14 @@ final class PlannerMemory {
         }
     }
 
-    void ended(FailoverAction action) {
+    void ended(FailoverAction action, boolean done) {
         running.remove(action.subject());
         changes.add(action.subject(), now, "");
         if (action.kind() == Kind.MOVE_LEADER) {
-            moves.add(action.shard().orElseThrow().id(), now, "");
+            // A failed move off an unhealthy node has its own, shorter backoff.
+            if (done || !isOnProbation(action.peer())) {
+                moves.add(action.shard().orElseThrow().id(), now, "");
+            }
             movesVisibleAt = now + REPORT_DELAY.toMillis();
         }
     }
