@@ -59,16 +59,25 @@ public final class ReplicaRecovery {
      *
      * @param last the last LSN that it covers
      * @param unusedEntries how far the longest surviving log goes beyond it
-     * @param ownLogEnd the last index that this replica's log had
+     * @param epoch the epoch of the merged log's last entry
+     * @param index the index of that entry
      */
-    public record Sealed(Lsn last, long unusedEntries, long ownLogEnd) {
+    public record Sealed(Lsn last, long unusedEntries, long epoch, long index) {
+        boolean supersedes(Sealed earlier) {
+            return epoch == earlier.epoch ? index > earlier.index : epoch > earlier.epoch;
+        }
+
         String fingerprint() {
-            return last.value() + "/" + unusedEntries + "/" + ownLogEnd;
+            return last.value() + "/" + unusedEntries + "/" + epoch + "/" + index;
         }
 
         static Sealed of(String fingerprint) {
             String[] parts = fingerprint.split("/");
-            return new Sealed(new Lsn(Long.parseLong(parts[0])), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
+            return new Sealed(
+                    new Lsn(Long.parseLong(parts[0])),
+                    Long.parseLong(parts[1]),
+                    Long.parseLong(parts[2]),
+                    Long.parseLong(parts[3]));
         }
     }
 
@@ -166,7 +175,7 @@ public final class ReplicaRecovery {
 
     /**
      * Makes the first state of a generation durable, and checks that it opens. A repetition keeps the state of the first call,
-     * unless the replica's log has changed since.
+     * unless the survivors' logs now lead to a later one.
      *
      * @param others the addresses of the other survivors that have a log of this replica's generation
      * @return empty if the generation has begun here
@@ -178,8 +187,7 @@ public final class ReplicaRecovery {
         FirstState first = host.directory().firstState(next.groupId());
         Path scratch = host.directory().live(next.groupId());
         try {
-            Optional<Sealed> earlier = first.fingerprint().map(Sealed::of);
-            if (earlier.isEmpty() || hasMovedSince(earlier.get(), next.shard())) {
+            if (first.fingerprint().isEmpty() || isOpen(next.shard())) {
                 write(next, others, first, scratch);
             }
             Path checkpoint = first.directory()
@@ -194,10 +202,9 @@ public final class ReplicaRecovery {
         return first.fingerprint().map(Sealed::of);
     }
 
-    private boolean hasMovedSince(Sealed sealed, ShardId shard) throws IOException {
+    private boolean isOpen(ShardId shard) {
         return host.find(shard).orElse(null) instanceof ShardReplica old
-                && old.group().status() != ConsensusGroup.Status.CLOSED
-                && old.group().salvage().extent().last() != sealed.ownLogEnd();
+                && old.group().status() != ConsensusGroup.Status.CLOSED;
     }
 
     private void write(ShardDescriptor next, List<String> addresses, FirstState first, Path scratch)
@@ -223,10 +230,11 @@ public final class ReplicaRecovery {
             long longest = others.stream()
                     .mapToLong(log -> log.extent().last())
                     .reduce(own.extent().last(), Math::max);
-            state.continueIn(next.groupId(), FirstState.TERM, FirstState.INDEX);
-            first.write(
-                    store,
-                    new Sealed(end.lsn(), longest - end.index(), own.extent().last()).fingerprint());
+            Sealed merged = new Sealed(end.lsn(), longest - end.index(), end.term(), end.index());
+            if (first.fingerprint().map(Sealed::of).map(merged::supersedes).orElse(true)) {
+                state.continueIn(next.groupId(), FirstState.TERM, FirstState.INDEX);
+                first.write(store, merged.fingerprint());
+            }
         }
     }
 

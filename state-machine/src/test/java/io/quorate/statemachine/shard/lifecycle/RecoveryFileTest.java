@@ -21,6 +21,16 @@ class RecoveryFileTest {
     private Path directory;
 
     @Test
+    void aSealedStateGivesWayOnlyToALaterOne() {
+        ReplicaRecovery.Sealed sealed = ReplicaRecovery.Sealed.of("5/0/2/9");
+        assertThat(sealed.fingerprint()).isEqualTo("5/0/2/9");
+        assertThat(ReplicaRecovery.Sealed.of("6/0/2/10").supersedes(sealed)).isTrue();
+        assertThat(ReplicaRecovery.Sealed.of("4/0/3/8").supersedes(sealed)).isTrue();
+        assertThat(ReplicaRecovery.Sealed.of("4/0/2/8").supersedes(sealed)).isFalse();
+        assertThat(sealed.supersedes(sealed)).isFalse();
+    }
+
+    @Test
     void lostPeersAccumulateInThePinnedFormat() throws IOException {
         Path path = directory.resolve("RECOVERY");
         new RecoveryFile(path).write(Set.of(N3), "");

@@ -18,6 +18,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -73,7 +74,8 @@ public final class NodeChunks {
 
     /**
      * Moves the files that entries after an LSN named to {@code orphaned/SUCCESSOR}, where nothing collects them. A recovered log assigns
-     * those LSNs again, and with them the files' names. Only the first complete call for a successor has an effect.
+     * those LSNs again, and with them the files' names. Only the first complete call for a successor and an LSN has an effect. A call
+     * with a later LSN brings back the files that it covers.
      *
      * @param successor the consensus group that continues the log
      * @return the number of files there
@@ -81,20 +83,31 @@ public final class NodeChunks {
     public synchronized int setAsideAfter(UUID group, Lsn last, UUID successor) throws IOException {
         Path directory = root.resolve(group.toString());
         Path target = root.resolve("orphaned").resolve(successor.toString());
-        if (!Files.exists(target)) {
-            Path partial = target.resolveSibling(successor + ".part");
-            DurableFiles.createDirectories(partial);
-            for (String name :
-                    Files.isDirectory(directory) ? Directory.onDisk(directory).names() : List.<String>of()) {
-                if (ChunkFile.parse(group, name.split("\\.", 2)[0])
-                        .filter(file -> file.epoch().compareTo(last) > 0)
-                        .isPresent()) {
-                    DurableFiles.move(directory.resolve(name), partial.resolve(name));
+        Path done = target.resolveSibling(successor + ".after-" + last.value());
+        DurableFiles.createDirectories(target);
+        if (!Files.exists(done)) {
+            for (String name : namesIn(target, group, epoch -> epoch.compareTo(last) <= 0)) {
+                if (!Files.exists(directory.resolve(name))) {
+                    DurableFiles.move(target.resolve(name), directory.resolve(name));
                 }
             }
-            DurableFiles.move(partial, target);
+            for (String name : namesIn(directory, group, epoch -> epoch.compareTo(last) > 0)) {
+                DurableFiles.move(directory.resolve(name), target.resolve(name));
+            }
+            DurableFiles.createDirectories(done);
         }
         return Directory.onDisk(target).names().size();
+    }
+
+    private static List<String> namesIn(Path directory, UUID group, Predicate<Lsn> epoch) throws IOException {
+        List<String> names =
+                Files.isDirectory(directory) ? Directory.onDisk(directory).names() : List.of();
+        return names.stream()
+                .filter(name -> ChunkFile.parse(group, name.split("\\.", 2)[0])
+                        .map(ChunkFile::epoch)
+                        .filter(epoch)
+                        .isPresent())
+                .toList();
     }
 
     private Bytes handleGroups(Operation operation, UUID group) throws ChunkException {

@@ -31,6 +31,17 @@ class OrphanedChunksTest {
     }
 
     @Test
+    void aLaterStateGetsItsFilesBackAndSetsNewerOnesAside(@TempDir Path root) throws IOException {
+        NodeChunks chunks = new NodeChunks(root, 0);
+        begin(chunks, file(6, 6));
+        chunks.setAsideAfter(GROUP, new Lsn(5), SUCCESSOR);
+        begin(chunks, file(8, 8));
+
+        assertThat(chunks.setAsideAfter(GROUP, new Lsn(7), SUCCESSOR)).isEqualTo(1);
+        assertThat(held(chunks)).containsExactly(file(6, 6));
+    }
+
+    @Test
     void filesOfLostEntriesAreSetAsideOnce(@TempDir Path root) throws IOException {
         NodeChunks chunks = new NodeChunks(root, 0);
         for (ChunkFile file : List.of(file(5, 5), file(5, 7), file(6, 6))) {
