@@ -12,6 +12,7 @@ import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.ship.ShardGuard;
 import java.util.function.UnaryOperator;
 
 /** Lets a node take part in promotions with an arbiter, at any of the three sites. */
@@ -76,6 +77,7 @@ public final class ArbiterModule implements NodeModule {
                 throw ArbiterProtocol.refused("standby " + shard.name() + " is being promoted, which cannot be undone");
             }
         });
+        shard.swap(shard.guardWithoutTerms(), ShardGuard.ABSENT);
         return ClusterCalls.none();
     }
 

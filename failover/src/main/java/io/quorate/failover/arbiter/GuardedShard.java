@@ -56,6 +56,11 @@ record GuardedShard(HostedShard replica) {
         }
     }
 
+    /** Returns the guard that a change must expect if the shard has no terms. */
+    ShardGuard guardWithoutTerms() {
+        return standing().guard().equals(ShardGuard.IN_DOUBT) ? ShardGuard.IN_DOUBT : ShardGuard.ABSENT;
+    }
+
     void advance(GuardTerms terms, GuardStage next) {
         swap(terms.guard(), terms.at(next).guard());
     }

@@ -11,7 +11,6 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog.Standing;
-import io.quorate.wal.ship.ShardGuard;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.UUID;
@@ -69,7 +68,7 @@ record StandbyRequests(GuardDuties duties, Optional<TlsFiles> tls) {
                     () -> SiteLink.callOnce(
                             terms.arbiter(), tls, ArbiterProtocol.RECORD_POLL, ArbiterProtocol.about(terms)));
             shard.swap(
-                    present.map(GuardTerms::guard).orElse(ShardGuard.ABSENT),
+                    present.map(GuardTerms::guard).orElseGet(shard::guardWithoutTerms),
                     terms.at(GuardStage.WATCHING).guard());
         }
         return ClusterCalls.none();

@@ -295,6 +295,12 @@ public final class FollowedLog {
                             ? new Committed(present.after().next(), ApplyResult.OK)
                             : new Rejected(RejectReason.INVALID, "this is no standby"));
         }
+        if (guard.equals(ShardGuard.IN_DOUBT)) {
+            return Optional.of(new Rejected(
+                    RejectReason.INVALID,
+                    "this standby was recovered and has lost its arbiter; make sure that its primary is down or demoted,"
+                            + " and first run 'quorate standby arbiter remove' here"));
+        }
         if (guard.forbidsPromotion()) {
             return Optional.of(new Rejected(
                     RejectReason.INVALID,
@@ -343,6 +349,9 @@ public final class FollowedLog {
 
     /** Starts a timeline after a recovery from a lost majority. A standby writes no entries of its own, so it keeps its history. */
     public void recovered(UUID group, Lsn last) {
+        if (guard.forbidsPromotion()) {
+            guard = ShardGuard.IN_DOUBT;
+        }
         if (!standby) {
             if (history.life() >= LogHistory.MOST) {
                 throw new IllegalStateException("this log has " + LogHistory.MOST + " timelines, which is the limit");

@@ -21,6 +21,9 @@ public record ShardGuard(Restriction restriction, Bytes terms) {
     /** The guard of a shard that has no arbiter. */
     public static final ShardGuard ABSENT = new ShardGuard(Restriction.NONE, Bytes.EMPTY);
 
+    /** The guard of a recovered standby, which may have forgotten its vote. It has no terms, so only an operator can lift it. */
+    public static final ShardGuard IN_DOUBT = new ShardGuard(Restriction.NO_PROMOTION, Bytes.EMPTY);
+
     private static final int VERSION = 1;
 
     /** What the shard refuses. The ordinals are on disk. */

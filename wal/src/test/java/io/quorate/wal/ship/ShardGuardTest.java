@@ -27,6 +27,19 @@ class ShardGuardTest {
     }
 
     @Test
+    void aRecoveredStandbyLosesItsVoteAndIsNotPromoted() {
+        log.demote(Bytes.EMPTY);
+        swap(ShardGuard.ABSENT, HELD);
+        log.recovered(GROUP, new Lsn(1));
+        assertThat(FollowedLog.load(log.drainChange().orElseThrow()).standing().guard())
+                .isEqualTo(ShardGuard.IN_DOUBT);
+        assertThat(swap(HELD, ShardGuard.ABSENT)).isFalse();
+        assertThat(log.answerToPromotion(PROMOTION.payload())).containsInstanceOf(Rejected.class);
+        swap(ShardGuard.IN_DOUBT, ShardGuard.ABSENT);
+        assertThat(log.answerToPromotion(PROMOTION.payload())).isEmpty();
+    }
+
+    @Test
     void aChangeNeedsTheExpectedGuardAndTheRightRole() {
         assertThat(swap(HELD, LEASED)).isFalse();
         assertThat(swap(ShardGuard.ABSENT, HELD)).isFalse();

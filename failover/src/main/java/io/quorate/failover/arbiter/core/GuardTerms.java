@@ -47,7 +47,7 @@ public record GuardTerms(
     }
 
     public static Optional<GuardTerms> of(ShardGuard guard) {
-        return guard.isAbsent() ? Optional.empty() : Optional.of(decode(guard.terms()));
+        return guard.terms().isEmpty() ? Optional.empty() : Optional.of(decode(guard.terms()));
     }
 
     public static GuardTerms decode(Bytes terms) {
