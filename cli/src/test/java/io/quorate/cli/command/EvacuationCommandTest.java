@@ -33,6 +33,7 @@ class EvacuationCommandTest {
 
     private LocalNodes nodes;
     private String servers;
+    private NodeDaemon fifth;
 
     private CommandRun run(ExitCode expected, String command) {
         CommandRun run = CommandRun.of((command + " --timeout 60s --server " + servers).split(" "));
@@ -75,6 +76,20 @@ class EvacuationCommandTest {
         }
         ok("raid get raft file --save " + directory.resolve("copy"));
         assertThat(directory.resolve("copy")).hasSameBinaryContentAs(file);
+        checkLeaderlessShard();
+    }
+
+    private void checkLeaderlessShard() throws IOException {
+        ok("shards create lonely --nodes n5");
+        fifth.close();
+        try (ClusterAdmin admin =
+                new ClusterAdmin(List.of(nodes.address(1)), Optional.empty(), Duration.ofSeconds(3), line -> {})) {
+            assertThat(NodeEvacuation.of(admin, new NodeId("n6"))
+                            .dryRun()
+                            .drain()
+                            .problems())
+                    .anyMatch(problem -> problem.startsWith("members of shard lonely"));
+        }
     }
 
     private void checkRefusals() {
@@ -104,7 +119,7 @@ class EvacuationCommandTest {
     }
 
     private void drainTheSecond() throws IOException {
-        nodes.start(5);
+        fifth = nodes.start(5);
         ok("nodes add " + nodes.address(5));
         ok("nodes zone n1 a");
         ok("nodes zone n5 a");

@@ -43,6 +43,8 @@ final class EvacuationSurvey {
     private final List<ShardRecord> shards = new ArrayList<>();
     private final Map<String, JsonNode> statusByPeer = new HashMap<>();
     private final Map<NodeId, Integer> load = new HashMap<>();
+    private final Map<ShardId, Set<Peer>> confirmed = new HashMap<>();
+    private final Map<ShardId, AdminException> unknown = new LinkedHashMap<>();
 
     EvacuationSurvey(ClusterAdmin admin, NodeId node) {
         this.admin = admin;
@@ -59,6 +61,29 @@ final class EvacuationSurvey {
         admin.status().stream()
                 .filter(status -> !status.has("error"))
                 .forEach(status -> statusByPeer.put(status.path("peer").asText(), status));
+        if (isRegistered()) {
+            shards(ShardRecord.State.ACTIVE).forEach(this::confirmAbsence);
+        }
+    }
+
+    /** An interrupted change may have added the node without a record, so only a leader can say that it is not a member. */
+    private void confirmAbsence(ShardDescriptor shard) {
+        if (shard.consensus().isMultiMaster() || memberAmong(members(shard)).isPresent()) {
+            return;
+        }
+        try {
+            confirmed.put(shard.shard(), admin.members(shard.shard()).peers());
+        } catch (AdminException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            unknown.put(shard.shard(), e);
+        }
+    }
+
+    /** Returns the shards of which the node may be a member, each with the reason why no leader could say. */
+    Map<ShardId, AdminException> unknown() {
+        return unknown;
     }
 
     boolean isRegistered() {
@@ -94,6 +119,7 @@ final class EvacuationSurvey {
                 .filter(shard -> replicaIn(status, shard).findAny().isPresent())
                 .filter(shard -> memberAmong(members(shard)).isEmpty())
                 .map(ShardDescriptor::shard)
+                .filter(shard -> !unknown.containsKey(shard))
                 .toList();
     }
 
@@ -111,6 +137,7 @@ final class EvacuationSurvey {
                 .filter(replica -> replica.path("leads").asBoolean())
                 .flatMap(leader -> ClusterCalls.members(leader).stream())
                 .forEach(peer -> members.putIfAbsent(peer.id(), peer));
+        confirmed.getOrDefault(shard.shard(), Set.of()).forEach(peer -> members.putIfAbsent(peer.id(), peer));
         return List.copyOf(members.values());
     }
 

@@ -147,6 +147,7 @@ public final class NodeEvacuation {
 
         Pass(EvacuationSurvey survey) {
             this.survey = survey;
+            survey.unknown().forEach((shard, failure) -> note("members of shard " + shard, failure));
         }
 
         void closeToNewData() {
@@ -217,8 +218,12 @@ public final class NodeEvacuation {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                problems.add(subject + ": " + e.getMessage() + " [" + e.error() + "]");
+                note(subject, e);
             }
+        }
+
+        private void note(String subject, AdminException e) {
+            problems.add(subject + ": " + e.getMessage() + " [" + e.error() + "]");
         }
 
         EvacuationReport report(boolean removed) {
