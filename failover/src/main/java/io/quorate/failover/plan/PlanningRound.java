@@ -81,9 +81,7 @@ final class PlanningRound {
 
     /** Returns how long a failure has lasted outside maintenance; zero unless there is evidence of it now. */
     Duration failedFor(PeerId peer, Assessment assessment) {
-        HealthCause cause = assessment.cause() == HealthCause.NODE
-                ? health.node(peer).map(node -> node.health().cause()).orElse(HealthCause.NODE)
-                : assessment.cause();
+        HealthCause cause = origin(peer, assessment).cause();
         if (assessment.state() != Health.FAILED
                 || cause == HealthCause.RECOVERING
                 || cause == HealthCause.PARTITIONED) {
@@ -93,14 +91,22 @@ final class PlanningRound {
         return Duration.ofMillis(health.nowMillis() - since);
     }
 
+    /** Returns the node's assessment for a replica that only follows it. */
+    private Assessment origin(PeerId peer, Assessment assessment) {
+        return assessment.cause() == HealthCause.NODE
+                ? health.node(peer).map(NodeAssessment::health).orElse(assessment)
+                : assessment;
+    }
+
     boolean isLost(PeerId peer, Assessment assessment) {
         return !inMaintenance(peer) && failedFor(peer, assessment).compareTo(policy.replaceAfter()) >= 0;
     }
 
     String describe(PeerId peer, Assessment assessment) {
+        String reason = origin(peer, assessment).reason();
         return peer.node() + " has been " + assessment.state() + " for "
                 + health.timeIn(assessment).toSeconds() + " s"
-                + (assessment.reason().isEmpty() ? "" : " (" + assessment.reason() + ")");
+                + (reason.isEmpty() ? "" : " (" + reason + ")");
     }
 
     /** Lets a running action continue, unless a more urgent one has taken its subject. */
