@@ -57,7 +57,7 @@ final class FailoverTransaction {
                 .filter(shard -> shard.state() == ShardRecord.State.ACTIVE)
                 .map(ShardRecord::descriptor)
                 .map(shard -> new ActiveShard(
-                        shard.shard(), shard.generation(), shard.consensus().isMultiMaster()))
+                        shard.shard(), shard.generation(), shard.consensus().isMultiMaster(), shard.peers()))
                 .toList();
         return new ClusterInventory(nodes, shards);
     }

@@ -1,6 +1,7 @@
 package io.quorate.failover.plan;
 
 import io.quorate.topology.Generation;
+import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import java.util.Comparator;
@@ -15,8 +16,11 @@ public record ClusterInventory(List<RegisteredNode> nodes, List<ActiveShard> sha
     /** @param drained whether it is given no chunks */
     public record RegisteredNode(PeerId peer, String address, String zone, boolean drained) {}
 
-    /** @param multiMaster true for a gossip shard, which has neither a leader nor a quorum */
-    public record ActiveShard(ShardId id, Generation generation, boolean multiMaster) {}
+    /**
+     * @param multiMaster true for a gossip shard, which has neither a leader nor a quorum
+     * @param recorded its members after the last change that was completed
+     */
+    public record ActiveShard(ShardId id, Generation generation, boolean multiMaster, List<Peer> recorded) {}
 
     public ClusterInventory {
         nodes = nodes.stream()

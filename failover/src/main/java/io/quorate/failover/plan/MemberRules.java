@@ -30,7 +30,7 @@ final class MemberRules {
     /** A newcomer may restart without losing what it has received. */
     private static final Duration NEWCOMER_TIMEOUT = Duration.ofSeconds(30);
 
-    private record Group(ShardAssessment health, ShardConfiguration seen, boolean multiMaster) {
+    private record Group(ShardAssessment health, ShardConfiguration seen, boolean multiMaster, List<Peer> recorded) {
         String subject() {
             return FailoverAction.subjectOf(seen.id());
         }
@@ -59,7 +59,12 @@ final class MemberRules {
             round.assessment(shard)
                     .ifPresentOrElse(
                             health -> plan(
-                                    new Group(health, ShardConfiguration.of(health), shard.multiMaster()), mayBegin),
+                                    new Group(
+                                            health,
+                                            ShardConfiguration.of(health),
+                                            shard.multiMaster(),
+                                            shard.recorded()),
+                                    mayBegin),
                             () -> round.hold(
                                     FailoverAction.subjectOf(shard.id()),
                                     Cause.NO_QUORUM,
@@ -97,7 +102,7 @@ final class MemberRules {
         for (ReplicaAssessment replica : failed) {
             PeerId peer = replica.member().id();
             String reason = round.describe(peer, replica.health());
-            if (!hasQuorum(group, group.seen.voters(), peer)) {
+            if (isReplacedAlready(group, peer) || !hasQuorum(group, group.seen.voters(), peer)) {
                 return;
             }
             if (round.inMaintenance(peer)) {
@@ -121,6 +126,12 @@ final class MemberRules {
                 return;
             }
         }
+    }
+
+    /** On an overloaded machine, the report can list a member for many seconds after it has left. */
+    private boolean isReplacedAlready(Group group, PeerId peer) {
+        return round.ledger.isStale(peer, group.seen.id())
+                && group.recorded.stream().map(Peer::id).noneMatch(peer::equals);
     }
 
     /** Returns false if no node is eligible. */

@@ -95,7 +95,11 @@ final class ModelCluster {
                                 new ClusterInventory.RegisteredNode(node.peer, node.address, node.zone, node.drained))
                         .toList(),
                 shards.stream()
-                        .map(shard -> new ClusterInventory.ActiveShard(shard.id, Generation.FIRST, shard.gossip))
+                        .map(shard -> new ClusterInventory.ActiveShard(
+                                shard.id,
+                                Generation.FIRST,
+                                shard.gossip,
+                                shard.configuration().members()))
                         .toList());
     }
 

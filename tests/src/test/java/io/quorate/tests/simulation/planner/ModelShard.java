@@ -30,6 +30,9 @@ final class ModelShard {
     /** Replicas that still vote, but apply nothing. */
     final Set<ModelNode> halted = new HashSet<>();
 
+    /** While this is set, replicas keep reporting what they knew before. */
+    boolean reportsAreLate;
+
     int copyMillis = 5_000;
     /** Its last leader. In a gossip shard, it is the replica that newcomers copy. */
     ModelNode leader;
@@ -104,6 +107,9 @@ final class ModelShard {
         }
         copying.replaceAll((node, left) -> receives(node) ? left - ModelCluster.TICK_MILLIS : left);
         copying.values().removeIf(left -> left <= 0);
+        if (reportsAreLate) {
+            return;
+        }
         List<Peer> peers = configuration().members();
         replicas.replaceAll((node, old) -> vitals(node, old.epoch(), Optional.empty(), old.members()));
         if (canLead(leader)) {

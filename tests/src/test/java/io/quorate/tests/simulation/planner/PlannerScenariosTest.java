@@ -176,6 +176,18 @@ class PlannerScenariosTest {
     }
 
     @Test
+    void aLateReportDoesNotRepeatAReplacement() {
+        cluster.addNode();
+        orders.reportsAreLate = true;
+        n3.kill();
+        simulator.runFor(LONG_MILLIS);
+
+        assertThat(started(Kind.REPLACE))
+                .extracting(FailoverAction::subject)
+                .containsExactly("shard meta", "shard orders");
+    }
+
+    @Test
     void aMemberThatRecoversDuringTheCopyKeepsItsPlace() {
         beginReplacement();
         orders.halted.clear();

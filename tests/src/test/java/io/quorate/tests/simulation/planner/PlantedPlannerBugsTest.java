@@ -58,6 +58,8 @@ class PlantedPlannerBugsTest {
                 "FailoverPlanner",
                 "!tooManyFailed(round)",
                 "(tooManyFailed(round) || true)"),
+        LATE_REPORT_IS_BELIEVED(
+                "aLateReportDoesNotRepeatAReplacement", "MemberRules", "isReplacedAlready(group, peer) ||", ""),
         NO_PROBATION(
                 "aNodeThatDegradesWheneverItLeadsIsTriedLessAndLessOften",
                 "FailoverPlanner",
