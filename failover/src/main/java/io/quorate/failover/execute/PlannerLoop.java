@@ -119,7 +119,8 @@ final class PlannerLoop {
         Set<String> current = new HashSet<>();
         for (FailoverHold hold : holds) {
             String key = hold.subject() + " " + hold.cause();
-            boolean needsOperator = hold.cause() == FailoverHold.Cause.NO_CANDIDATE
+            boolean needsOperator = hold.cause() == FailoverHold.Cause.UNREPLICATED_WRITES
+                    || hold.cause() == FailoverHold.Cause.NO_CANDIDATE
                     || hold.cause() == FailoverHold.Cause.TOO_MANY_FAILED;
             if (needsOperator && current.add(key) && !loggedHolds.contains(key)) {
                 log.warn("[{}] {}: {}", node.self().node(), hold.subject(), hold.reason());

@@ -18,6 +18,8 @@ public record FailoverHold(String subject, Cause cause, String reason, List<Rank
         TOO_MANY_FAILED,
         NO_QUORUM,
         NO_CANDIDATE,
+        /** A failed gossip replica still runs, and may have writes that it cannot hand over. */
+        UNREPLICATED_WRITES,
         /** The member has not failed for long enough, or other changes come first. */
         WAITING,
         /** An earlier attempt failed, or the leader was moved recently. */

@@ -2,6 +2,7 @@ package io.quorate.failover.plan;
 
 import io.quorate.failover.detector.Assessment;
 import io.quorate.failover.detector.Health;
+import io.quorate.failover.detector.HealthCause;
 import io.quorate.failover.detector.NodeAssessment;
 import io.quorate.failover.detector.ReplicaAssessment;
 import io.quorate.failover.detector.ShardAssessment;
@@ -117,6 +118,14 @@ final class MemberRules {
                         group.subject(),
                         Cause.WAITING,
                         reason + "; unless it recovers, it is replaced within " + left + " s");
+            } else if (group.multiMaster
+                    && round.answers(peer)
+                    && replica.health().cause() != HealthCause.MISSING) {
+                round.hold(
+                        group.subject(),
+                        Cause.UNREPLICATED_WRITES,
+                        reason
+                                + ", and may have writes that no other replica has; repair the node, or stop it to give them up");
             } else if (round.ledger.open().size() >= MAX_OPEN) {
                 round.hold(
                         group.subject(),

@@ -188,6 +188,16 @@ class PlannerScenariosTest {
     }
 
     @Test
+    void aFailedGossipReplicaIsReplacedOnlyOnceItsNodeHasStopped() {
+        cluster.addShard("carts", true, cluster.nodes).halted.add(n3);
+        cluster.addNode();
+        assertHeld(Cause.UNREPLICATED_WRITES);
+
+        n3.kill();
+        cluster.converge();
+    }
+
+    @Test
     void aMemberThatRecoversDuringTheCopyKeepsItsPlace() {
         beginReplacement();
         orders.halted.clear();
