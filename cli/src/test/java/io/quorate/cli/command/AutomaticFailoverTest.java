@@ -125,17 +125,17 @@ class AutomaticFailoverTest {
         run("raid put raft safe " + input + " --redundancy raid5:2+1 --chunk 64KiB");
         run("raid put paxos fragile " + input + " --redundancy raid0:3 --chunk 64KiB");
         run("failover enable --replace-after 1s");
-        nodes.stop(3);
+        nodes.stop(1);
         awaitDone(Kind.REPLACE, 4);
-        assertReplaced("n3");
-        eventually(() -> assertThat(run("failover status")).contains("chunks on n3 have not all been rebuilt"));
+        assertReplaced("n1");
+        eventually(() -> assertThat(run("failover status")).contains("chunks on n1 have not all been rebuilt"));
         try (ClusterObjects objects = admin.objects(new ShardId("raft"))) {
             eventually(
                     () -> assertThat(objects.store().find("safe").orElseThrow().nodes())
-                            .doesNotContain(new NodeId("n3")));
+                            .doesNotContain(new NodeId("n1")));
         }
 
-        QuorateNode returned = nodes.start(3).node();
+        QuorateNode returned = nodes.start(1).node();
         awaitDone(Kind.DELETE_REPLICA, 4);
         awaitDone(Kind.RESTORE_CHUNK_USE, 1);
         assertThat(returned.host().orElseThrow().all()).isEmpty();
@@ -208,7 +208,7 @@ class AutomaticFailoverTest {
 
     private static void eventually(ThrowingRunnable assertion) {
         Awaitility.await()
-                .atMost(Duration.ofSeconds(150))
+                .atMost(Duration.ofSeconds(120))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(assertion);
