@@ -120,7 +120,7 @@ final class ActionRunner implements AutoCloseable {
         try {
             calls.call(address, "leader.transfer", arguments, TRANSFER_TIMEOUT.plusSeconds(1));
         } catch (AdminException unconfirmed) {
-            if (calls.statusOf(shard, target.address())
+            if (calls.statusOf(shard, target)
                     .filter(status -> status.path("leads").asBoolean())
                     .isEmpty()) {
                 throw unconfirmed;
@@ -128,10 +128,15 @@ final class ActionRunner implements AutoCloseable {
         }
     }
 
+    /** A withdrawal restores the old members, so the condition on them alone would let a deposed planner add its newcomer again. */
+    private FailoverDecision fencedBy(FailoverLedger ledger) {
+        FailoverDecision open = ledger.openFor(action).orElseThrow();
+        calls.fenceChanges(() -> store.checkOpen(open));
+        return open;
+    }
+
     private void addMember() {
-        FailoverDecision open = confirm(now -> now.apply(now.ledger().begin(decision)))
-                .openFor(action)
-                .orElseThrow();
+        FailoverDecision open = fencedBy(confirm(now -> now.apply(now.ledger().begin(decision))));
         Peer target = action.target().orElseThrow();
         String found = calls.eventually(
                         calls.deadline(),
@@ -152,7 +157,7 @@ final class ActionRunner implements AutoCloseable {
 
     /** Removing a node that is not a member waits for a change in progress, and then records the members in the metadata. */
     private void withdraw() {
-        FailoverDecision open = confirm().openFor(action).orElseThrow();
+        FailoverDecision open = fencedBy(confirm());
         ShardMembers members = admin.members(expected().shard());
         checkUnchanged(members);
         PeerId target = action.target().orElseThrow().id();

@@ -1,6 +1,8 @@
 package io.quorate.failover.execute;
 
+import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
+import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
@@ -30,6 +32,19 @@ final class FailoverStore {
     /** Reads linearizably, which a deposed leader cannot. */
     FailoverTransaction read() {
         return new FailoverTransaction(node.requireLedMetadata());
+    }
+
+    /** @throws AdminException unless this node still leads the metadata shard, and the replacement is still in the ledger */
+    void checkOpen(FailoverDecision replacement) {
+        boolean open = node.requireLedMetadata()
+                .get(FailoverRecord.KEY)
+                .map(FailoverDocument::read)
+                .flatMap(document -> document.ledger().openFor(replacement.action()))
+                .filter(current -> current.id() == replacement.id() && current.outcome() == replacement.outcome())
+                .isPresent();
+        if (!open) {
+            throw new AdminException("REFUSED", "another planner has ended decision " + replacement.id());
+        }
     }
 
     /** Commits a change, and returns the ledger after it. */

@@ -86,6 +86,7 @@ public final class ClusterCalls implements AutoCloseable {
     private final Set<String> told = ConcurrentHashMap.newKeySet();
 
     private volatile boolean changed;
+    private volatile Runnable fence = () -> {};
 
     /** @param reach for how long it is tried again where no node at all answers */
     public ClusterCalls(
@@ -98,8 +99,16 @@ public final class ClusterCalls implements AutoCloseable {
         this.asking = Executors.newCachedThreadPool(DaemonThreads.named("ask-status"));
     }
 
+    /** Sets a check that runs just before each call that changes something, and prevents the call by throwing. */
+    public void fenceChanges(Runnable check) {
+        fence = check;
+    }
+
     public JsonNode call(String address, String operation, ObjectNode arguments, Duration timeout) {
         boolean change = !READS.contains(operation) && !arguments.path("dryRun").asBoolean(false);
+        if (change) {
+            fence.run();
+        }
         try {
             JsonNode answer = client.call(address, operation, binding.addressed(arguments), timeout);
             changed = changed || change;

@@ -48,7 +48,7 @@ final class ModelAction {
             fail("timeout");
         } else if (!confirmed) {
             confirm();
-        } else if (shard.commits() && runner.reaches(shard.leader) && cluster.simulator.chance(0.6)) {
+        } else if (passesFence() && shard.commits() && runner.reaches(shard.leader) && cluster.simulator.chance(0.6)) {
             step();
         }
     }
@@ -72,6 +72,10 @@ final class ModelAction {
 
     private boolean canWriteLedger() {
         return cluster.meta().leader == runner && cluster.meta().commits();
+    }
+
+    private boolean passesFence() {
+        return canWriteLedger() && open.equals(cluster.ledger.openFor(action));
     }
 
     private void confirm() {

@@ -198,6 +198,18 @@ class PlannerScenariosTest {
     }
 
     @Test
+    void aFrozenPlannerDoesNotAddTheNewcomerThatItsSuccessorHasWithdrawn() {
+        ModelNode n4 = beginReplacement();
+        n1.paused = true;
+        orders.halted.clear();
+        runUntil(() -> cluster.ledger.open().isEmpty());
+        n1.paused = false;
+        simulator.runFor(5_000);
+
+        assertThat(orders.members).doesNotContainKey(n4);
+    }
+
+    @Test
     void aMemberThatRecoversDuringTheCopyKeepsItsPlace() {
         beginReplacement();
         orders.halted.clear();
