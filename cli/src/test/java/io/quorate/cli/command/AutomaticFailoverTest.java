@@ -54,7 +54,10 @@ class AutomaticFailoverTest {
         admin.addNode(nodes.address(4));
         run("failover spare on n4");
         for (String engine : ENGINES) {
-            run("shards create " + engine + " --nodes n1,n2,n3 --consensus " + engine);
+            run("shards create " + engine + " --consensus " + engine);
+            assertThat(admin.members(new ShardId(engine)).roles())
+                    .as("new shards avoid the spare")
+                    .doesNotContainKey(new NodeId("n4"));
             run("kv put " + engine + " key kept");
         }
     }

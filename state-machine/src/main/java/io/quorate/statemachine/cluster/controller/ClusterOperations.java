@@ -3,6 +3,7 @@ package io.quorate.statemachine.cluster.controller;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -132,7 +133,8 @@ public final class ClusterOperations {
                         replicas + " replicas are wanted, and the cluster has " + known.size()
                                 + (known.size() == 1 ? " node" : " nodes") + "; add nodes, or ask for fewer replicas");
             }
-            wanted.addAll(placement(known).choose(shard, known.keySet(), replicas));
+            wanted.addAll(placement(known)
+                    .choose(shard, FailoverRecord.placeable(metadata, known.keySet(), replicas), replicas));
         }
         List<Peer> peers = new ArrayList<>();
         for (NodeId name : wanted) {
