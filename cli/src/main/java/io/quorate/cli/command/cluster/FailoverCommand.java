@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -108,21 +109,30 @@ public final class FailoverCommand extends CommandGroup {
 
         @Override
         public void run() {
-            try {
-                applyTo(FailoverPolicy.DEFAULT);
-            } catch (IllegalArgumentException e) {
-                throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
-            }
+            replaceAfter.ifPresent(time -> check("--replace-after", policy -> policy.withReplaceAfter(time)));
+            maxFailed.ifPresent(nodes -> check("--max-failed", policy -> policy.withMaxFailed(nodes)));
+            check("--prefer-zones", policy -> policy.withPreferredZones(namedZones()));
             change(admin -> admin.update(this::applyTo));
         }
 
+        private static void check(String option, UnaryOperator<FailoverPolicy> setting) {
+            try {
+                setting.apply(FailoverPolicy.DEFAULT);
+            } catch (IllegalArgumentException e) {
+                throw new CommandFailure(ExitCode.USAGE, option + ": " + e.getMessage(), e);
+            }
+        }
+
+        private List<String> namedZones() {
+            return zones.equals(List.of("none")) ? List.of() : zones;
+        }
+
         private FailoverPolicy applyTo(FailoverPolicy policy) {
-            List<String> named = zones.equals(List.of("none")) ? List.of() : zones;
             return policy.withEnabled(true)
                     .withReplaceAfter(replaceAfter.orElse(policy.replaceAfter()))
                     .withMaxFailed(maxFailed.orElse(policy.maxFailed()))
                     .withBalanceLeaders(balance.map(Switch.ON::equals).orElse(policy.balanceLeaders()))
-                    .withPreferredZones(zones.isEmpty() ? policy.preferredZones() : named);
+                    .withPreferredZones(zones.isEmpty() ? policy.preferredZones() : namedZones());
         }
     }
 
