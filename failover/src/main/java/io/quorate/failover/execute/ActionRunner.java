@@ -94,6 +94,16 @@ final class ActionRunner implements AutoCloseable {
         return new ShardMembers(shard.id(), shard.generation(), Set.copyOf(shard.members()));
     }
 
+    /** Asks the metadata for a gossip shard, and the leader for any other. */
+    private ShardMembers currentMembers() {
+        ShardId id = expected().shard();
+        return store.read().cluster().shards().stream()
+                .filter(shard -> shard.multiMaster() && shard.id().equals(id))
+                .map(shard -> new ShardMembers(id, shard.generation(), Set.copyOf(shard.recorded())))
+                .findFirst()
+                .orElseGet(() -> admin.members(id));
+    }
+
     private void checkUnchanged(ShardMembers actual) {
         if (!actual.equals(expected())) {
             throw new AdminException(
@@ -158,7 +168,7 @@ final class ActionRunner implements AutoCloseable {
     /** Removing a node that is not a member waits for a change in progress, and then records the members in the metadata. */
     private void withdraw() {
         FailoverDecision open = fencedBy(confirm());
-        ShardMembers members = admin.members(expected().shard());
+        ShardMembers members = currentMembers();
         checkUnchanged(members);
         PeerId target = action.target().orElseThrow().id();
         if (FailoverLedger.removesTarget(open, action.shard().orElseThrow())
@@ -184,7 +194,7 @@ final class ActionRunner implements AutoCloseable {
 
     private void deleteReplica() {
         confirm();
-        checkUnchanged(admin.members(expected().shard()));
+        checkUnchanged(currentMembers());
         if (isOutsider(action.peer())) {
             admin.removePeer(expected(), action.peer().node());
             checkDeleted();

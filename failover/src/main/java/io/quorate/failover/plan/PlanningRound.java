@@ -10,6 +10,7 @@ import io.quorate.failover.detector.ShardAssessment;
 import io.quorate.failover.plan.ClusterInventory.ActiveShard;
 import io.quorate.failover.plan.FailoverHold.Cause;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import java.time.Duration;
@@ -47,7 +48,22 @@ final class PlanningRound {
 
     /** Returns the report of a shard, unless it is of another generation than the metadata lists. */
     Optional<ShardAssessment> assessment(ActiveShard shard) {
-        return health.shard(shard.id()).filter(seen -> seen.generation().equals(shard.generation()));
+        return health.shard(shard.id())
+                .filter(seen -> seen.generation().equals(shard.generation()))
+                .map(seen -> shard.multiMaster() ? withRoster(seen, shard.recorded()) : seen);
+    }
+
+    /** The metadata decides the members of a gossip shard. Its replicas may not have been told of a change that was interrupted. */
+    private ShardAssessment withRoster(ShardAssessment seen, List<Peer> roster) {
+        List<ReplicaAssessment> replicas = new ArrayList<>();
+        for (Peer member : roster) {
+            Assessment state = seen.replica(member.id())
+                    .map(ReplicaAssessment::health)
+                    .or(() -> health.node(member.id()).map(NodeAssessment::health))
+                    .orElseGet(() -> new Assessment(Health.UNKNOWN, HealthCause.NOT_OBSERVED, "", health.nowMillis()));
+            replicas.add(new ReplicaAssessment(member, state, 0, false));
+        }
+        return new ShardAssessment(seen.shard(), seen.generation(), Optional.empty(), replicas);
     }
 
     List<ShardAssessment> assessments() {

@@ -210,6 +210,20 @@ class PlannerScenariosTest {
     }
 
     @Test
+    void aGossipNewcomerIsWithdrawnEvenIfNoReplicaHasHeardOfIt() {
+        ModelShard carts = cluster.addShard("carts", true, cluster.nodes);
+        ModelNode n4 = cluster.addNode();
+        simulator.runFor(5_000);
+        carts.reportsAreLate = true;
+        n3.kill();
+        runUntil(() -> carts.copying.containsKey(n4));
+        n4.kill();
+        runUntil(() -> !cluster.ledger.open().containsKey(carts.id));
+
+        assertThat(carts.members).containsOnlyKeys(n1, n2, n3);
+    }
+
+    @Test
     void aMemberThatRecoversDuringTheCopyKeepsItsPlace() {
         beginReplacement();
         orders.halted.clear();
