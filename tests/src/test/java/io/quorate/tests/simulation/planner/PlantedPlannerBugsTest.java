@@ -119,6 +119,7 @@ class PlantedPlannerBugsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("chaos")
     void someSeedBreaksItsRuleAndPassesWithoutTheBug(RandomBug bug, @TempDir Path directory) throws Exception {
         Consumer<Simulator> withBug = load(bug.patch, directory);
 
