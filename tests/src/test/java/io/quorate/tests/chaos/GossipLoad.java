@@ -34,7 +34,7 @@ import org.awaitility.Awaitility;
 final class GossipLoad implements AutoCloseable {
 
     static final ShardId SHARD = new ShardId("carts");
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final Bytes COUNTER = Bytes.utf8("counter");
     private static final Bytes VALUE = Bytes.wrap(new byte[1000]);

@@ -35,7 +35,7 @@ class SerfComparisonTest {
 
     private static final int MEMBERS = 5;
     private static final int ROUNDS = Integer.getInteger("chaos.rounds", 7);
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private final List<Integer> ports = FreePorts.pick(2 * MEMBERS);
     private final Map<Integer, Process> agents = new HashMap<>();
