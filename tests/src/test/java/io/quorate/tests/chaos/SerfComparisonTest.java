@@ -3,14 +3,16 @@ package io.quorate.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.local.NodeProcesses;
-import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.wal.membership.MemberState;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,9 +40,21 @@ class SerfComparisonTest {
     private static final int ROUNDS = Integer.getInteger("chaos.rounds", 7);
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    private final List<Integer> ports = FreePorts.pick(2 * MEMBERS);
+    private final List<Integer> ports = new ArrayList<>();
     private final Map<Integer, Process> agents = new HashMap<>();
     private Report report;
+
+    /** Serf also listens on UDP, where {@code FreePorts} holds the ports that it hands out. */
+    @BeforeEach
+    void pickPorts() throws IOException {
+        while (ports.size() < 2 * MEMBERS) {
+            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                if (!ports.contains(socket.getLocalPort())) {
+                    ports.add(socket.getLocalPort());
+                }
+            }
+        }
+    }
 
     @AfterEach
     void stopAgents() {
