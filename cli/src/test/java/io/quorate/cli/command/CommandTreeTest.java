@@ -112,7 +112,7 @@ class CommandTreeTest {
         List<String> args = new ArrayList<>(List.of(name(line).split(" ")));
         args.remove(0);
         args.addAll(List.of("--no-such-option", "--json"));
-        CommandRun run = CommandRun.of(args.toArray(String[]::new));
+        CommandRun run = CommandRun.in(rootOf(line), args.toArray(String[]::new));
         assertThat(line.getCommandSpec().findOption("--json")).as(name(line)).isNotNull();
         assertThat(run.status()).isEqualTo(ExitCode.USAGE.status());
         assertThat(run.err()).isEmpty();

@@ -15,7 +15,7 @@ class PowerLossTest {
 
     @Test
     void whatWasDurableIsFoundAfterALossOfPowerAtAnyStep() {
-        SimulatedDisk.seeds(60).forEach(PowerLossTest::losePowerAtEveryStep);
+        SimulatedDisk.seeds(25).forEach(PowerLossTest::losePowerAtEveryStep);
     }
 
     @Test

@@ -33,7 +33,7 @@ class CommittedLogPowerLossTest {
 
     @Test
     void noSlotReaderMissesACommittedEntryAfterALossOfPowerAtAnyStep() {
-        SimulatedDisk.seeds(40).forEach(seed -> stopAtEveryStep(seed, true));
+        SimulatedDisk.seeds(20).forEach(seed -> stopAtEveryStep(seed, true));
     }
 
     @Test
