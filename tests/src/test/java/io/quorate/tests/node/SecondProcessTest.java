@@ -131,7 +131,9 @@ class SecondProcessTest {
         Awaitility.await("the copy has noticed").atMost(Nodes.PATIENCE).untilAsserted(() -> assertThat(
                         shard("copy").status().health().orElse(""))
                 .contains("another process runs as peer " + shard("n3").status().self()));
-        Awaitility.await("the copy's group has closed").atMost(Nodes.PATIENCE).until(() -> !shard("copy").status().leads());
+        Awaitility.await("the copy's group has closed")
+                .atMost(Nodes.PATIENCE)
+                .until(() -> !shard("copy").status().leads());
         assertThatThrownBy(() -> nodes.node("copy").host().orElseThrow().reopen(SHARD))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("another process runs as peer");
