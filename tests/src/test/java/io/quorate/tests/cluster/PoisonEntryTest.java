@@ -71,9 +71,9 @@ class PoisonEntryTest {
         assertThat(replica.status().applied()).isEqualTo(behind);
     }
 
-    /** Small segments and frequent checkpoints, so that the log behind them really goes. */
+    /** Small segments, so that a checkpoint purges the log. A periodic one could heal a replica before the test has seen it halt. */
     private static HostConfig forgetful(HostConfig config) {
-        return config.withRaft(SmallSegments.keeping(1, 1L << 20)).withCheckpoints(Duration.ofMillis(300), 1 << 20);
+        return config.withRaft(SmallSegments.keeping(1, 1L << 20)).withCheckpoints(Duration.ofHours(1), 1 << 20);
     }
 
     @Test
@@ -101,6 +101,7 @@ class PoisonEntryTest {
                     .atMost(TIMEOUT)
                     .until(() -> {
                         commit(cluster, shard, "x".repeat(8000));
+                        cluster.leader(shard).checkpoint(TIMEOUT).join();
                         return Replicas.firstLoggedIndex(cluster, cluster.awaitLeader(shard), shard) > last + 1;
                     });
             partition.heal();
