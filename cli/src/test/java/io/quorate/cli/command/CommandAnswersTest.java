@@ -37,6 +37,8 @@ class CommandAnswersTest {
             "quorate bench append",
             "quorate bench read",
             "quorate bench failover",
+            "quorate bench idle",
+            "quorate bench gossip",
             "quorate bench ship",
             "quorate bench raid",
             "quorate bench tier");
@@ -101,6 +103,24 @@ class CommandAnswersTest {
                 "leader show orders",
                 "leader transfer orders n1",
                 "leader balance",
+                "failover maintenance on",
+                "failover enable",
+                "failover status",
+                "failover plan",
+                "failover history",
+                "failover disable",
+                "failover maintenance off",
+                "failover spare off n2",
+                "recover --lost n2 --dry-run",
+                "shards create carts --consensus gossip --conflicts siblings",
+                "crdt counter carts visits --by 5",
+                "crdt set carts tags --add new",
+                "crdt map carts bob --put apples=3",
+                "conflicts list carts",
+                "conflicts resolve carts ann --set pears",
+                "kv export carts --save " + directory.resolve("export"),
+                "kv load carts --input " + directory.resolve("export"),
+                "shards remove carts --yes",
                 "topology show",
                 "topology plan " + topology,
                 "topology apply " + topology + " --yes",
@@ -139,6 +159,9 @@ class CommandAnswersTest {
                 "standby create copy --application log",
                 "standby attach events 127.0.0.1:1 --as copy",
                 "standby list events",
+                "standby arbiter set orders " + nodes.address(1),
+                "standby arbiter status orders",
+                "standby arbiter remove orders",
                 "standby detach events --yes",
                 "standby promote copy --yes",
                 "standby demote copy --yes",
@@ -151,8 +174,9 @@ class CommandAnswersTest {
                 assertThat(object.path("error").path("exit").asInt()).isEqualTo(run.status());
             }
             String[] words = call.split(" ");
-            calls.put("quorate " + words[0], call);
-            calls.put("quorate " + words[0] + " " + (words.length > 1 ? words[1] : ""), call);
+            for (int length = 1; length <= words.length; length++) {
+                calls.put("quorate " + String.join(" ", List.of(words).subList(0, length)), call);
+            }
         }
         for (List<String> local : List.of(
                 List.of("completion", "--json"),
