@@ -36,7 +36,13 @@ final class NodeNetwork implements AutoCloseable {
                 table inet %s {
                   set calls { type gid . inet_service; }
                   set answers { type gid . inet_service; }
-                  chain out { type filter hook output priority 0; meta skgid . tcp dport @calls drop; }
+                  # A closed socket has no group, but still sends what it has queued, so its ports are remembered.
+                  set blocked { type inet_service . inet_service; flags dynamic; }
+                  chain out {
+                    type filter hook output priority 0;
+                    meta skgid . tcp dport @calls add @blocked { tcp sport . tcp dport } drop;
+                    tcp sport . tcp dport @blocked drop;
+                  }
                   chain in { type filter hook input priority 0; meta skgid . tcp sport @answers drop; }
                 }
                 """.formatted(network.table));
@@ -64,6 +70,7 @@ final class NodeNetwork implements AutoCloseable {
     synchronized void mend(Link link) throws IOException {
         if (cuts.merge(link, -1, Integer::sum) == 0) {
             change("delete", link);
+            nft("flush set inet " + table + " blocked\n");
         }
     }
 
