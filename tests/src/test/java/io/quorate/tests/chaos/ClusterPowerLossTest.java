@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.tests.cluster.RaftOnly;
+import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.Role;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
@@ -147,8 +148,13 @@ class ClusterPowerLossTest {
             powered.kill();
             powered.sync();
             Path unsynced = images.resolve("unsynced");
-            powered.restart(spec ->
-                    spec.withEnv(Map.of("LD_PRELOAD", library.toString(), "NOFSYNC_FILE", unsynced.toString())));
+            powered.restart(spec -> spec.withEnv(Map.of(
+                    "LD_PRELOAD",
+                    library.toString(),
+                    "NOFSYNC_PATH",
+                    SuiteEngine.isRaft() ? "/log_" : "/engines/",
+                    "NOFSYNC_FILE",
+                    unsynced.toString())));
             awaitServing(powered);
             Files.createFile(unsynced);
             losePowerUnderLoad(powered, "unsynced", true, ENTRIES);

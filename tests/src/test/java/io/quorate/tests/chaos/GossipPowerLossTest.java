@@ -67,6 +67,8 @@ class GossipPowerLossTest {
         Map<String, String> environment = Map.of(
                 "LD_PRELOAD",
                 PreloadedLibrary.compile("nofsync", work).toString(),
+                "NOFSYNC_PATH",
+                "/engines/gossip/",
                 "NOFSYNC_FILE",
                 unsynced.toString());
         Report report = Report.begin("gossip-power-control", 0);

@@ -1,6 +1,7 @@
 /*
  * Negative control: a machine on which consensus logs are not synced any more once the file NOFSYNC_FILE is there. All else is, such as
  * votes and the logs of earlier terms: where those are lost, too, a node refuses to start, and nobody sees which entries are gone.
+ * The logs are the files whose path contains NOFSYNC_PATH.
  * gcc -shared -fPIC -o nofsync.so nofsync.c
  */
 #define _GNU_SOURCE
@@ -21,7 +22,7 @@ static int is_skipped(int fd) {
         return 0;
     }
     path[length] = 0;
-    return strstr(path, "/log_") != NULL;
+    return strstr(path, getenv("NOFSYNC_PATH")) != NULL;
 }
 
 int fsync(int fd) { return is_skipped(fd) ? 0 : (int)syscall(SYS_fsync, fd); }
