@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GossipPowerLossTest {
 
     private static final int ROUNDS = Integer.getInteger("chaos.rounds", 4);
+    private static final String HALTED = "The log was lost or restored from an older copy";
 
     @TempDir
     private Path work;
@@ -60,7 +61,7 @@ class GossipPowerLossTest {
         }
     }
 
-    /** A node may notice the loss itself, and refuse to start. */
+    /** A node may notice the loss itself, and refuse to start or halt its replica. */
     @Test
     void withoutFsyncTheLossIsNoticed() throws Exception {
         Path unsynced = work.resolve("unsynced");
@@ -92,6 +93,10 @@ class GossipPowerLossTest {
 
             if (powered.refused().isPresent()) {
                 assertThat(powered.refused().get()).as("names what is damaged").contains("-data/");
+            } else if (powered.hasLogged(HALTED)) {
+                assertThat(load.hasConverged())
+                        .as("a halted replica fails the check")
+                        .isFalse();
             } else {
                 assertThatThrownBy(load::assertNothingLost).hasMessageContaining("lost at");
             }
@@ -103,6 +108,6 @@ class GossipPowerLossTest {
         Awaitility.await("nodes serve or refuse")
                 .atMost(GossipLoad.TIMEOUT)
                 .ignoreException(AdminException.class)
-                .until(() -> powered.refused().isPresent() || load.hasConverged());
+                .until(() -> powered.refused().isPresent() || powered.hasLogged(HALTED) || load.hasConverged());
     }
 }

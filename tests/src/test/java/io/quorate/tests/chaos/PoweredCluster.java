@@ -99,6 +99,10 @@ final class PoweredCluster implements AutoCloseable {
         }
     }
 
+    boolean hasLogged(String text) {
+        return processes.processes().stream().anyMatch(child -> child.output().contains(text));
+    }
+
     /** The last line of a node that ended by itself, if any did. */
     Optional<String> refused() {
         return processes.processes().stream()
