@@ -26,6 +26,7 @@
     <module>archive-s3</module>
     <module>state-machine</module>
     <module>failover</module>
+    <module>server</module>
     <module>cli</module>
     <module>tests</module>
   </modules>
@@ -42,6 +43,10 @@
     <picocli.version>4.7.7</picocli.version>
     <metrics.version>4.2.40</metrics.version>
     <simpleclient.version>0.16.0</simpleclient.version>
+    <!-- Jetty is not managed below, because the tests of archive-s3 need the older Jetty of S3Proxy. -->
+    <jetty.version>12.1.15</jetty.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <selenium.version>4.53.0</selenium.version>
     <awssdk.version>2.59.7</awssdk.version>
     <s3proxy.version>2.9.0</s3proxy.version>
     <zstd.version>1.5.7-28</zstd.version>
@@ -79,6 +84,7 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-archive-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-failover</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-tests</artifactId><version>${project.version}</version></dependency>
 
@@ -98,6 +104,7 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_common</artifactId><version>${simpleclient.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
 
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -111,6 +118,7 @@
       <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version></dependency>
       <!-- Ratis' shaded gRPC names these annotations and does not bring them: for the compiler alone. -->
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
+      <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>${selenium.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
     </dependencies>

@@ -20,6 +20,7 @@
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-failover</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-gossip</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-archive-s3</artifactId></dependency>
@@ -27,9 +28,7 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
-    <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient</artifactId></dependency>
-    <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_hotspot</artifactId></dependency>
-    <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient_common</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -2,13 +2,13 @@ package io.quorate.cli.node;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.quorate.cli.http.HealthCheck;
-import io.quorate.cli.http.MetricsPage;
-import io.quorate.cli.http.NodeHttpServer;
-import io.quorate.cli.http.WalEndpoint;
-import io.quorate.cli.tls.TlsMaterial;
 import io.quorate.failover.Failover;
 import io.quorate.failover.detector.HealthSettings;
+import io.quorate.server.http.HealthCheck;
+import io.quorate.server.http.MetricsPage;
+import io.quorate.server.http.NodeHttpServer;
+import io.quorate.server.http.WalEndpoint;
+import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.node.NodeConfig;
 import io.quorate.statemachine.node.QuorateNode;

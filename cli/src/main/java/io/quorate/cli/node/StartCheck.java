@@ -1,7 +1,7 @@
 package io.quorate.cli.node;
 
-import io.quorate.cli.tls.NodeCertificate;
-import io.quorate.cli.tls.TlsMaterial;
+import io.quorate.server.tls.NodeCertificate;
+import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.raft.TlsFiles;

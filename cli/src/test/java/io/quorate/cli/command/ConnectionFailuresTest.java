@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.http.HealthCheck;
-import io.quorate.cli.http.MetricsPage;
-import io.quorate.cli.http.NodeHttpServer;
-import io.quorate.cli.http.WalEndpoint;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.tls.TestCertificates;
+import io.quorate.server.http.HealthCheck;
+import io.quorate.server.http.MetricsPage;
+import io.quorate.server.http.NodeHttpServer;
+import io.quorate.server.http.WalEndpoint;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
 import java.net.InetAddress;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.tls.TestCertificates;
-import io.quorate.cli.tls.TlsMaterial;
+import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.wal.log.Lsn;

@@ -3,6 +3,7 @@ package io.quorate.cli.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.tls.FileKeyManager;
 import java.nio.file.Files;

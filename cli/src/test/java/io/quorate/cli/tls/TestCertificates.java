@@ -1,5 +1,6 @@
 package io.quorate.cli.tls;
 
+import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.raft.TlsFiles;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,7 +3,9 @@ package io.quorate.cli.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.cli.tls.TlsException.Part;
+import io.quorate.server.tls.TlsException;
+import io.quorate.server.tls.TlsException.Part;
+import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.raft.TlsFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorate.cli.command.support;
 
-import io.quorate.cli.tls.TlsException;
-import io.quorate.cli.tls.TlsMaterial;
+import io.quorate.server.tls.TlsException;
+import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;

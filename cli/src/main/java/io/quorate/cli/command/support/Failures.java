@@ -2,8 +2,8 @@ package io.quorate.cli.command.support;
 
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.cli.text.ProcessArguments;
-import io.quorate.cli.tls.TlsException;
 import io.quorate.cli.yaml.ConfigException;
+import io.quorate.server.tls.TlsException;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.service.AdminException;

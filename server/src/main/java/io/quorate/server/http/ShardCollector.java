@@ -1,4 +1,4 @@
-package io.quorate.cli.http;
+package io.quorate.server.http;
 
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;

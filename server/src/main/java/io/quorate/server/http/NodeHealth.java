@@ -1,4 +1,4 @@
-package io.quorate.cli.http;
+package io.quorate.server.http;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

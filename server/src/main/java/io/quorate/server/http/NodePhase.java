@@ -1,4 +1,4 @@
-package io.quorate.cli.http;
+package io.quorate.server.http;
 
 /** Where a node is in its life. */
 public enum NodePhase {

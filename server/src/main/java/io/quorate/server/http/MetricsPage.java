@@ -1,4 +1,4 @@
-package io.quorate.cli.http;
+package io.quorate.server.http;
 
 import com.codahale.metrics.MetricRegistry;
 import io.prometheus.client.Collector;

@@ -5,4 +5,4 @@
  * neither the node nor other readers for longer than the request limit; a shard that cannot even be asked is reported as a
  * problem, not left out. API: internal, paths and JSON fields are stable.
  */
-package io.quorate.cli.http;
+package io.quorate.server.http;

@@ -1,11 +1,11 @@
-package io.quorate.cli.http;
+package io.quorate.server.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
-import io.quorate.cli.tls.TlsMaterial;
+import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.ship.HttpShipping;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeHttpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeHttpServer.class);
-    static final int THREADS = 32;
+    public static final int THREADS = 32;
 
     /** Each is whole in memory until its client has it. */
     private static final int PAGES_AT_ONCE = 4;

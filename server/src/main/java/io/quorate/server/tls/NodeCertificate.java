@@ -1,4 +1,4 @@
-package io.quorate.cli.tls;
+package io.quorate.server.tls;
 
 import java.net.InetAddress;
 import java.security.cert.CertificateException;

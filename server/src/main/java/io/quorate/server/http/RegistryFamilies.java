@@ -1,4 +1,4 @@
-package io.quorate.cli.http;
+package io.quorate.server.http;
 
 import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;

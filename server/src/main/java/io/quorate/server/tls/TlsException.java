@@ -1,4 +1,4 @@
-package io.quorate.cli.tls;
+package io.quorate.server.tls;
 
 import java.util.Locale;
 import java.util.Objects;

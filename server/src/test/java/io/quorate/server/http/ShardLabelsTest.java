@@ -1,4 +1,4 @@
-package io.quorate.cli.http;
+package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,6 @@
-package io.quorate.cli.tls;
+package io.quorate.server.tls;
 
-import io.quorate.cli.tls.TlsException.Part;
+import io.quorate.server.tls.TlsException.Part;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.raft.TlsManagers;
 import io.quorate.statemachine.tls.FileKeyManager;
