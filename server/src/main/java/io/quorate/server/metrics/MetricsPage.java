@@ -1,4 +1,4 @@
-package io.quorate.server.http;
+package io.quorate.server.metrics;
 
 import com.codahale.metrics.MetricRegistry;
 import io.prometheus.client.Collector;
@@ -10,6 +10,7 @@ import io.prometheus.client.hotspot.GarbageCollectorExports;
 import io.prometheus.client.hotspot.MemoryPoolsExports;
 import io.prometheus.client.hotspot.StandardExports;
 import io.prometheus.client.hotspot.ThreadExports;
+import io.quorate.server.health.HealthCheck;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.metrics.RatisMetricsBridge;
@@ -48,11 +49,12 @@ public final class MetricsPage {
     }
 
     /** @param accept the request's header: the plain text format or OpenMetrics */
-    static String contentType(String accept) {
+    public static String contentType(String accept) {
         return TextFormat.chooseContentType(accept);
     }
 
-    void write(Writer out, String contentType) throws IOException {
+    /** Writes the page in the format that {@link #contentType} chose. */
+    public void write(Writer out, String contentType) throws IOException {
         TextFormat.writeFormat(contentType, out, Collections.enumeration(collect()));
     }
 

@@ -1,4 +1,4 @@
-package io.quorate.server.http;
+package io.quorate.server.metrics;
 
 import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;

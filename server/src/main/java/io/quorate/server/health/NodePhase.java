@@ -1,4 +1,4 @@
-package io.quorate.server.http;
+package io.quorate.server.health;
 
 /** Where a node is in its life. */
 public enum NodePhase {

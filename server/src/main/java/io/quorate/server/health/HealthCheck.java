@@ -1,4 +1,4 @@
-package io.quorate.server.http;
+package io.quorate.server.health;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;

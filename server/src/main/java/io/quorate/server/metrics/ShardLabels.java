@@ -1,4 +1,4 @@
-package io.quorate.server.http;
+package io.quorate.server.metrics;
 
 import io.quorate.statemachine.metrics.MetricName;
 import java.util.Map;

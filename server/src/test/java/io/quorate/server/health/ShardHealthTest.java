@@ -1,4 +1,4 @@
-package io.quorate.server.http;
+package io.quorate.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,7 +1,9 @@
-package io.quorate.server.http;
+package io.quorate.server.metrics;
 
 import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
+import io.quorate.server.health.NodeHealth;
+import io.quorate.server.health.ShardHealth;
 import io.quorate.wal.log.LogStatus;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.quorate.server.http;
+package io.quorate.server.health;
 
 import io.quorate.statemachine.shard.health.TransferBackoff;
 import io.quorate.topology.PeerId;

@@ -1,0 +1,7 @@
+/**
+ * Renders a node's metrics in the text formats of Prometheus.
+ *
+ * <p>Guarantees: nothing here changes a shard, and values are read when the page is requested. API: internal; the names and labels
+ * of metrics are stable.
+ */
+package io.quorate.server.metrics;
