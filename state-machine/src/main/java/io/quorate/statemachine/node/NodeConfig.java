@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.kv.KvApplication;
@@ -37,6 +38,7 @@ import java.util.function.Supplier;
  * @param shipping to places outside of the cluster
  * @param membership timings of the membership protocol, if the node has one
  * @param seeds {@code host:port} of nodes of its cluster; needed only if none is at the address that this node last knew
+ * @param access who may do what; needs mutual TLS. Without it, every caller that can connect may do everything
  */
 public record NodeConfig(
         NodeId node,
@@ -52,7 +54,8 @@ public record NodeConfig(
         Optional<TlsFiles> tls,
         ShippingConfig shipping,
         MembershipPreset membership,
-        List<String> seeds) {
+        List<String> seeds,
+        Optional<AccessPolicy> access) {
     public NodeConfig {
         Objects.requireNonNull(node, "node");
         NodeAddress.checkAdvertised(address);
@@ -66,6 +69,44 @@ public record NodeConfig(
         seeds = List.copyOf(seeds);
         seeds.forEach(NodeAddress::parse);
         applications.create(MetadataShard.APPLICATION);
+        if (access.isPresent() && tls.filter(TlsFiles::mutual).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "an access policy needs mutual TLS, because nodes prove their role by certificate");
+        }
+    }
+
+    /** A node without an access policy. */
+    public NodeConfig(
+            NodeId node,
+            String address,
+            String listen,
+            Path dataDirectory,
+            StateStoreFactory stores,
+            ApplicationCatalog applications,
+            RatisSettings raft,
+            Duration checkpointInterval,
+            long checkpointBytes,
+            long diskReserveBytes,
+            Optional<TlsFiles> tls,
+            ShippingConfig shipping,
+            MembershipPreset membership,
+            List<String> seeds) {
+        this(
+                node,
+                address,
+                listen,
+                dataDirectory,
+                stores,
+                applications,
+                raft,
+                checkpointInterval,
+                checkpointBytes,
+                diskReserveBytes,
+                tls,
+                shipping,
+                membership,
+                seeds,
+                Optional.empty());
     }
 
     /** A node without seeds. */
@@ -174,7 +215,28 @@ public record NodeConfig(
                 tls,
                 shipping,
                 membership,
-                others);
+                others,
+                access);
+    }
+
+    /** Returns the same settings with an access policy. */
+    public NodeConfig withAccess(AccessPolicy policy) {
+        return new NodeConfig(
+                node,
+                address,
+                listen,
+                dataDirectory,
+                stores,
+                applications,
+                raft,
+                checkpointInterval,
+                checkpointBytes,
+                diskReserveBytes,
+                tls,
+                shipping,
+                membership,
+                seeds,
+                Optional.of(policy));
     }
 
     /**

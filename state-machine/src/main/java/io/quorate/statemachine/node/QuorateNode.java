@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.controller.ShardReconciler;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
@@ -76,6 +77,7 @@ public final class QuorateNode implements AutoCloseable {
 
     private final NodeConfig config;
     private final String run = UUID.randomUUID().toString();
+    private final AccessControl access;
     private final NodeDirectory directory;
     private final NodeChunks chunks;
     private final GrpcChunkNodes chunkNodes;
@@ -184,6 +186,7 @@ public final class QuorateNode implements AutoCloseable {
         this.config = config;
         this.own = own;
         this.opening = opening;
+        this.access = new AccessControl(config.node(), config.access());
         this.members = new MembershipWatch(config.address(), config.membership());
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
         this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
@@ -275,6 +278,11 @@ public final class QuorateNode implements AutoCloseable {
                         TimeUnit.SECONDS));
         takeover.ifPresent(work -> work.start(this::shards));
         keeper.start();
+    }
+
+    /** Returns the access policy and audit log that all ports of this node share. */
+    public AccessControl access() {
+        return access;
     }
 
     /** Who this node is. */

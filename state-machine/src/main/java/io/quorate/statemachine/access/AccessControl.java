@@ -1,0 +1,80 @@
+package io.quorate.statemachine.access;
+
+import io.quorate.topology.NodeId;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One node's policy and audit log, shared by its ports. Without a policy, every caller may do everything. Thread-safe. */
+public final class AccessControl {
+    private static final Logger log = LoggerFactory.getLogger("io.quorate.audit");
+    private static final String ANONYMOUS = "anonymous";
+    private static final String BEARER = "Bearer ";
+
+    private final AuditLog audit;
+    private volatile Optional<AccessPolicy> policy;
+
+    public AccessControl(NodeId node, Optional<AccessPolicy> policy) {
+        this.audit = new AuditLog(line -> log.info("[{}] {}", node, line), System::nanoTime);
+        this.policy = policy;
+    }
+
+    /** Returns whether there is a policy. This never changes. If there is one, a port asks for a certificate without requiring it. */
+    public boolean isEnforced() {
+        return policy.isPresent();
+    }
+
+    /**
+     * Identifies a caller. A token takes precedence over a certificate, even if the token is unknown.
+     *
+     * @param certificate the caller's own certificate, which TLS has verified
+     * @param authorization the value of the request's {@code Authorization} header
+     */
+    public Caller identify(Optional<X509Certificate> certificate, Optional<String> authorization) {
+        Optional<AccessPolicy> current = policy;
+        if (current.isEmpty()) {
+            String name = certificate
+                    .map(shown -> shown.getSubjectX500Principal().getName())
+                    .orElse(ANONYMOUS);
+            return new Caller(name, certificate.isPresent(), Optional.of(AccessRole.NODE));
+        }
+        return authorization
+                .filter(header -> header.regionMatches(true, 0, BEARER, 0, BEARER.length()))
+                .map(header ->
+                        current.get().ofToken(header.substring(BEARER.length()).strip()))
+                .or(() -> certificate.map(shown -> current.get().ofCertificate(shown.getSubjectX500Principal())))
+                .orElseGet(() -> new Caller(ANONYMOUS, false, Optional.empty()));
+    }
+
+    /**
+     * Checks that a caller has a role, and writes a refusal to the audit log.
+     *
+     * @param action what the caller asks for, such as {@code POST /api/v1/shards}
+     * @throws PermissionDeniedException if the caller lacks the role
+     */
+    public void require(Caller caller, AccessRole needed, String action) {
+        if (!caller.has(needed)) {
+            throw new PermissionDeniedException(deny(caller, needed, action));
+        }
+    }
+
+    /** Writes to the audit log that a caller lacks a role, and returns the message for the caller. */
+    public String deny(Caller caller, AccessRole needed, String action) {
+        String reason = AuditLog.printable(action, AuditLog.MAX_NAME_CHARS) + " needs the role " + needed + ", but "
+                + AuditLog.printable(caller.name(), AuditLog.MAX_NAME_CHARS) + " has "
+                + caller.role().map(role -> "the role " + role).orElse("no role");
+        audit.refusal(caller.name(), reason);
+        return "permission denied: " + reason;
+    }
+
+    /** Writes an administrative action to the audit log. The text is escaped and truncated. */
+    public void audit(Caller caller, String action) {
+        audit.action(caller.name(), action);
+    }
+
+    /** Writes a refusal for another reason than a role, such as a foreign origin. Refusals are rate-limited in the log. */
+    public void auditRefusal(Caller caller, String reason) {
+        audit.refusal(caller.name(), AuditLog.printable(reason, 2 * AuditLog.MAX_NAME_CHARS) + " by " + caller.name());
+    }
+}

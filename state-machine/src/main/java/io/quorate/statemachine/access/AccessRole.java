@@ -1,0 +1,25 @@
+package io.quorate.statemachine.access;
+
+import java.util.Locale;
+
+/** What a caller may do. Each role includes the ones before it. */
+public enum AccessRole {
+    /** Reads the data of every shard, and the cluster's status. */
+    READER,
+    /** Also appends to data shards. */
+    WRITER,
+    /** Also administers the cluster. */
+    OPERATOR,
+    /** Also takes part in consensus. Only a certificate can have this role. */
+    NODE;
+
+    public boolean includes(AccessRole other) {
+        return compareTo(other) >= 0;
+    }
+
+    /** Returns the name in lower case, as files and messages spell it. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,92 @@
+package io.quorate.statemachine.access;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
+
+/** A bearer token (RFC 6750). Nodes keep only its hash. Neither {@link #toString} nor any error message shows the secret. */
+public final class AccessToken {
+    private static final int RANDOM_BYTES = 32;
+    private static final int MAX_FILE_BYTES = 4096;
+    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/=-]{32,512}");
+
+    private final String secret;
+
+    private AccessToken(String secret) {
+        this.secret = secret;
+    }
+
+    /** Returns a new token with 256 random bits. */
+    public static AccessToken generate() {
+        byte[] random = new byte[RANDOM_BYTES];
+        new SecureRandom().nextBytes(random);
+        return new AccessToken(
+                "quorate_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random));
+    }
+
+    /**
+     * Wraps a secret, without the white space around it.
+     *
+     * @throws IllegalArgumentException if it is too short to be safe, or does not fit in an HTTP header
+     */
+    public static AccessToken of(String secret) {
+        String stripped = secret.strip();
+        if (!FORM.matcher(stripped).matches()) {
+            throw new IllegalArgumentException(
+                    "a token is one line of 32 to 512 letters, digits and characters of ._~+/=-");
+        }
+        return new AccessToken(stripped);
+    }
+
+    /**
+     * Reads a file that holds one token.
+     *
+     * @throws IllegalArgumentException if it holds something else
+     */
+    public static AccessToken read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return of(new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8));
+        }
+    }
+
+    public String secret() {
+        return secret;
+    }
+
+    /** Returns the hash by which a policy knows this token, as 64 hexadecimal digits. */
+    public String sha256() {
+        return HexFormat.of().formatHex(hash(secret));
+    }
+
+    /** Tokens are long and random, so a fast hash without salt is enough. */
+    static byte[] hash(String secret) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof AccessToken token && MessageDigest.isEqual(hash(secret), hash(token.secret));
+    }
+
+    @Override
+    public int hashCode() {
+        return sha256().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "AccessToken[hidden]";
+    }
+}
