@@ -6,6 +6,7 @@ import io.quorate.failover.detector.HealthReport;
 import io.quorate.failover.detector.HealthSettings;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.monitor.HealthMonitor;
+import io.quorate.failover.plan.PlannerActivity;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.ops.NodeModule;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 public final class Failover implements AutoCloseable {
     private final QuorateNode node;
     private final HealthMonitor monitor;
+    private final FailoverModule planner;
 
     /** What stops each module, the newest first. */
     private final Deque<Runnable> attached = new ArrayDeque<>();
@@ -27,6 +29,7 @@ public final class Failover implements AutoCloseable {
     private Failover(QuorateNode node, HealthSettings settings) {
         this.node = node;
         this.monitor = new HealthMonitor(node.identity().peer(), settings);
+        this.planner = new FailoverModule(monitor);
     }
 
     /** Starts with {@link HealthSettings#lan}. */
@@ -53,7 +56,7 @@ public final class Failover implements AutoCloseable {
     private void attachModules() {
         attach(monitor);
         attach(new ArbiterModule());
-        attach(new FailoverModule(monitor));
+        attach(planner);
     }
 
     private synchronized void attach(NodeModule module) {
@@ -63,6 +66,11 @@ public final class Failover implements AutoCloseable {
     /** Returns this node's newest view without blocking. It is {@linkplain HealthReport#empty empty} while the node does not serve. */
     public HealthReport report() {
         return monitor.report();
+    }
+
+    /** Returns the counts of this node's planner without blocking. */
+    public PlannerActivity activity() {
+        return planner.activity();
     }
 
     /**

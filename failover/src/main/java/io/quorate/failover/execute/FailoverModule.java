@@ -5,6 +5,7 @@ import io.quorate.failover.monitor.HealthSource;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
+import io.quorate.failover.plan.PlannerActivity;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
@@ -36,16 +37,21 @@ public final class FailoverModule implements NodeModule {
     private static final long TICK_MILLIS = 500;
 
     private final HealthSource health;
+    private final PlannerCounts counts = new PlannerCounts();
     private Runnable shutdown = () -> {};
 
     public FailoverModule(HealthSource health) {
         this.health = health;
     }
 
+    public PlannerActivity activity() {
+        return counts.snapshot();
+    }
+
     @Override
     public void start(ModuleContext node) {
         FailoverStore store = new FailoverStore(node);
-        PlannerLoop loop = new PlannerLoop(node, health, store);
+        PlannerLoop loop = new PlannerLoop(node, health, store, counts);
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("failover-planner"));
         shutdown = () -> {

@@ -34,6 +34,7 @@ final class PlannerLoop {
     private final ModuleContext node;
     private final HealthSource health;
     private final FailoverStore store;
+    private final PlannerCounts counts;
 
     // Guarded by this.
     private final FailoverPlanner planner = new FailoverPlanner();
@@ -46,10 +47,11 @@ final class PlannerLoop {
     private Optional<FailoverTransaction> state = Optional.empty();
     private long readAtLsn = -1;
 
-    PlannerLoop(ModuleContext node, HealthSource health, FailoverStore store) {
+    PlannerLoop(ModuleContext node, HealthSource health, FailoverStore store, PlannerCounts counts) {
         this.node = node;
         this.health = health;
         this.store = store;
+        this.counts = counts;
     }
 
     void tick() {
@@ -99,11 +101,13 @@ final class PlannerLoop {
             workers.put(action, worker);
             worker.start();
         }
+        counts.update(input.policy().isActive(), workers.size(), orders.holds());
         logNewHolds(input.policy().isActive() ? orders.holds() : List.of());
     }
 
     /** The next leader resumes the replacements. Moves of leaders are short, and one of them may be the reason for the change. */
     private synchronized void follow(Optional<PlannerInput> input) {
+        counts.update(false, workers.size(), List.of());
         input.ifPresent(now -> planner.follow(now.policy(), now.health().nowMillis()));
         workers.keySet().stream()
                 .filter(action -> action.kind() != Kind.MOVE_LEADER)
@@ -161,18 +165,21 @@ final class PlannerLoop {
         if (failure.isEmpty()) {
             log.info("[{}] {}: done", node.self().node(), action.summary());
             planner.succeeded(action);
+            counts.succeeded(action.kind());
         } else if (stopped) {
             log.info("[{}] {}: interrupted", node.self().node(), action.summary());
             planner.stopped(action);
         } else {
             log.warn("[{}] {}: {}", node.self().node(), action.summary(), failure.get());
             planner.failed(action, failure.get());
+            counts.failed(action.kind());
         }
         return news && !closed;
     }
 
     synchronized void close() {
         closed = true;
+        counts.update(false, 0, List.of());
         workers.keySet().forEach(this::interrupt);
     }
 }
