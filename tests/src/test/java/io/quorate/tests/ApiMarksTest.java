@@ -82,6 +82,9 @@ class ApiMarksTest {
                     "io.quorate.statemachine.node.NodeConfig shows io.quorate.statemachine.ship.ShippingConfig",
                     "left out by whoever embeds a node without standbys over HTTP or encrypted archives"),
             Map.entry(
+                    "io.quorate.statemachine.node.NodeBuilder shows io.quorate.statemachine.ship.ShippingConfig",
+                    "it sets every component of NodeConfig"),
+            Map.entry(
                     "io.quorate.statemachine.node.QuorateNode shows io.quorate.statemachine.service.ShipService",
                     "for the HTTP server of the same process"));
 

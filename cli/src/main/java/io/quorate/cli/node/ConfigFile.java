@@ -8,6 +8,7 @@ import io.quorate.cli.setting.PathText;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.cli.yaml.YamlFile;
+import io.quorate.server.net.ListenAddress;
 import io.quorate.server.tls.TlsException;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.net.NodeAddress;

@@ -1,6 +1,7 @@
 package io.quorate.cli.node;
 
 import io.quorate.archive.s3.S3Access;
+import io.quorate.server.net.ListenAddress;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
@@ -109,16 +110,12 @@ public record DaemonConfig(
 
     /** True if whoever reaches it may administer it, and beyond this machine. */
     boolean servesAnybody() {
-        return tls.isPresent() && !tls.get().mutual() && !isLoopback(listen);
-    }
-
-    private static boolean isLoopback(ListenAddress address) {
-        return address.resolve().getAddress().isLoopbackAddress();
+        return tls.isPresent() && !tls.get().mutual() && !listen.isLoopback();
     }
 
     /** Refuses an address beyond the loopback interface where callers prove nothing, saying why. */
     static ListenAddress requireMutual(ListenAddress address) {
-        if (!isLoopback(address)) {
+        if (!address.isLoopback()) {
             throw new IllegalArgumentException(
                     address + " can be reached from other machines, and with 'tls.mutual: false'"
                             + " whoever reaches it may administer the cluster and speak as one of its nodes: leave out 'tls.mutual',"
@@ -129,7 +126,7 @@ public record DaemonConfig(
 
     /** Refuses an address beyond the loopback interface, saying why. */
     static ListenAddress requireLoopback(ListenAddress address) {
-        if (!isLoopback(address)) {
+        if (!address.isLoopback()) {
             throw new IllegalArgumentException(address + " can be reached from other machines, and without TLS whoever"
                     + " reaches it may read and change everything: add a tls section, or listen on 127.0.0.1");
         }

@@ -1,5 +1,6 @@
 package io.quorate.cli.node;
 
+import io.quorate.server.net.ListenAddress;
 import io.quorate.server.tls.NodeCertificate;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.identity.DataDirectoryException;

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.tls.TestCertificates;
+import io.quorate.server.net.PortInUseException;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeDirectory;
@@ -75,7 +76,7 @@ class NodeDaemonTest {
     }
 
     private static HttpResponse<String> get(NodeDaemon node, String path) throws IOException, InterruptedException {
-        int port = node.http().orElseThrow().address().getPort();
+        int port = node.server().httpAddress().orElseThrow().getPort();
         URI uri = URI.create("http://127.0.0.1:" + port + path);
         return HttpClient.newHttpClient().send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
     }
@@ -199,8 +200,7 @@ class NodeDaemonTest {
             admin.init(2);
             admin.createShard(ORDERS, KvApplication.NAME, List.of(), 2);
             await().atMost(PATIENCE)
-                    .until(() ->
-                            n1.health().look().ready() && n2.health().look().ready());
+                    .until(() -> n1.server().isReady() && n2.server().isReady());
             NodeDaemon leader = orders(n1).status().leads() ? n1 : n2;
             NodeDaemon follower = leader == n1 ? n2 : n1;
             append(leader);
@@ -230,8 +230,8 @@ class NodeDaemonTest {
         try (ClusterAdmin admin = new ClusterAdmin(seeds, Optional.empty(), PATIENCE, line -> {})) {
             admin.init(3);
             admin.createShard(ORDERS, KvApplication.NAME, List.of(), 3);
-            await().atMost(PATIENCE).until(() -> nodes.stream()
-                    .allMatch(node -> node.health().look().ready()));
+            await().atMost(PATIENCE)
+                    .until(() -> nodes.stream().allMatch(node -> node.server().isReady()));
         }
         ExecutorService stopping = Executors.newFixedThreadPool(nodes.size());
         try {

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.tls.TestCertificates;
+import io.quorate.server.net.ListenAddress;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;

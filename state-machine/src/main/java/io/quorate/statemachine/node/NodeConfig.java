@@ -56,6 +56,10 @@ public record NodeConfig(
         MembershipPreset membership,
         List<String> seeds,
         Optional<AccessPolicy> access) {
+    static final Duration DEFAULT_CHECKPOINT_INTERVAL = Duration.ofSeconds(60);
+    static final long DEFAULT_CHECKPOINT_BYTES = 512L << 20;
+    static final long DEFAULT_DISK_RESERVE_BYTES = 64L << 20;
+
     public NodeConfig {
         Objects.requireNonNull(node, "node");
         NodeAddress.checkAdvertised(address);
@@ -264,9 +268,9 @@ public record NodeConfig(
                 stores,
                 ApplicationCatalog.of(all),
                 RatisSettings.lan(),
-                Duration.ofSeconds(60),
-                512L << 20,
-                64L << 20,
+                DEFAULT_CHECKPOINT_INTERVAL,
+                DEFAULT_CHECKPOINT_BYTES,
+                DEFAULT_DISK_RESERVE_BYTES,
                 Optional.empty());
     }
 }

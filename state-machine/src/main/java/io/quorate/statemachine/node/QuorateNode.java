@@ -12,6 +12,7 @@ import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
+import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ops.LocalNode;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.ModuleHost;
@@ -24,10 +25,10 @@ import io.quorate.statemachine.node.watch.ChunkHosts;
 import io.quorate.statemachine.node.watch.MembershipWatch;
 import io.quorate.statemachine.node.watch.StandbyTakeover;
 import io.quorate.statemachine.node.watch.StandingWatch;
+import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisShardHost;
-import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
 import io.quorate.statemachine.service.ChunkService;
@@ -231,14 +232,27 @@ public final class QuorateNode implements AutoCloseable {
     @SuppressWarnings("varargs") // the array is only read
     public static QuorateNode lan(
             String name, String address, Path dataDirectory, Supplier<Application>... applications) throws IOException {
-        RocksDbStateStoreFactory stores = RocksDbStateStoreFactory.lan();
-        try {
-            NodeConfig config = NodeConfig.lan(new NodeId(name), address, dataDirectory, stores, applications);
-            return new QuorateNode(config, opening(config), stores::close);
-        } catch (IOException | RuntimeException e) {
-            stores.close();
-            throw e;
-        }
+        NodeBuilder node =
+                builder(name, address, dataDirectory).applications(ApplicationCatalog.of(List.of(KvApplication::new)));
+        List.of(applications).forEach(node::application);
+        return node.start();
+    }
+
+    /**
+     * Begins to configure a node.
+     *
+     * @param name unique in its cluster, for example {@code n1}
+     * @param address the {@code host:port} at which other nodes and clients reach it, and by default the one that it binds
+     * @param dataDirectory holds everything that it stores; created at the first start
+     * @throws IllegalArgumentException if the name or the address is malformed
+     */
+    public static NodeBuilder builder(String name, String address, Path dataDirectory) {
+        return new NodeBuilder(new NodeId(name), address, dataDirectory);
+    }
+
+    /** Starts a node that closes {@code owned} after everything else. */
+    static QuorateNode start(NodeConfig config, Closeable owned) throws IOException {
+        return new QuorateNode(config, opening(config), owned);
     }
 
     private static HostOpening opening(NodeConfig config) {

@@ -1,6 +1,9 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.logapp.LogApplication;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +26,27 @@ public final class ApplicationCatalog {
     /** @throws IllegalArgumentException if two have the same name */
     public static ApplicationCatalog of(List<Supplier<Application>> applications) {
         return new ApplicationCatalog(applications);
+    }
+
+    /** Returns the applications that come with Quorate: {@code kv} and {@code log}. */
+    public static ApplicationCatalog builtIn() {
+        return of(List.of(KvApplication::new, LogApplication::new));
+    }
+
+    /**
+     * Returns a catalog with one more application.
+     *
+     * @throws IllegalArgumentException if its name is taken
+     */
+    public ApplicationCatalog with(Supplier<? extends Application> application) {
+        List<Supplier<Application>> all = new ArrayList<>(suppliers.values());
+        all.add(application::get);
+        return of(all);
+    }
+
+    /** Returns the names in alphabetical order. */
+    public List<String> names() {
+        return List.copyOf(suppliers.keySet());
     }
 
     /** @throws IllegalArgumentException if there is none of that name; names those that there are */

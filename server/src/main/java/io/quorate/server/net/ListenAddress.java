@@ -1,4 +1,4 @@
-package io.quorate.cli.node;
+package io.quorate.server.net;
 
 import io.quorate.topology.Peer;
 import java.net.InetAddress;
@@ -45,8 +45,13 @@ public record ListenAddress(String host, int port) {
         return new InetSocketAddress(address, port);
     }
 
+    /** Returns whether only this machine can reach it. It throws as {@link #resolve} does. */
+    public boolean isLoopback() {
+        return resolve().getAddress().isLoopbackAddress();
+    }
+
     /** Returns the host's address, if it has one now. */
-    Optional<InetAddress> lookUp() {
+    public Optional<InetAddress> lookUp() {
         try {
             return Optional.of(InetAddress.getByName(host));
         } catch (UnknownHostException e) {

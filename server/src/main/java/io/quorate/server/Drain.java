@@ -1,4 +1,4 @@
-package io.quorate.cli.node;
+package io.quorate.server;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.topology.Peer;

@@ -1,4 +1,4 @@
-package io.quorate.cli.node;
+package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

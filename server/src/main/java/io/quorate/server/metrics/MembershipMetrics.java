@@ -1,4 +1,4 @@
-package io.quorate.cli.node;
+package io.quorate.server.metrics;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
@@ -13,16 +13,16 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /** A node's view of the membership as metrics. All are 0 while the node runs no membership protocol. */
-final class MembershipMetrics {
+public final class MembershipMetrics {
     private final MetricRegistry registry;
     private final Supplier<Optional<MembershipService>> service;
 
-    MembershipMetrics(MetricRegistry registry, Supplier<Optional<MembershipService>> service) {
+    public MembershipMetrics(MetricRegistry registry, Supplier<Optional<MembershipService>> service) {
         this.registry = registry;
         this.service = service;
     }
 
-    void register() {
+    public void register() {
         for (MemberState state : MemberState.values()) {
             gauge(MetricName.of("quorate_members").with("state", label(state)), view -> view.members().stream()
                     .filter(each -> each.member().state() == state)

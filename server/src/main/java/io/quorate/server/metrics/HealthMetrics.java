@@ -1,4 +1,4 @@
-package io.quorate.cli.node;
+package io.quorate.server.metrics;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
@@ -18,16 +18,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /** A node's view of the cluster's health as metrics. Their number does not grow with nodes or shards. */
-final class HealthMetrics {
+public final class HealthMetrics {
     private final MetricRegistry registry;
     private final Failover failover;
 
-    HealthMetrics(MetricRegistry registry, Failover failover) {
+    public HealthMetrics(MetricRegistry registry, Failover failover) {
         this.registry = registry;
         this.failover = failover;
     }
 
-    void register() {
+    public void register() {
         Map<Health, AtomicLong> changes = new EnumMap<>(Health.class);
         for (Health state : Health.values()) {
             changes.put(state, new AtomicLong());

@@ -1,4 +1,4 @@
-package io.quorate.cli.node;
+package io.quorate.server.net;
 
 import java.io.IOException;
 import java.util.Objects;

@@ -1,0 +1,164 @@
+package io.quorate.server;
+
+import com.codahale.metrics.MetricRegistry;
+import io.quorate.failover.Failover;
+import io.quorate.server.health.HealthCheck;
+import io.quorate.server.http.NodeHttpServer;
+import io.quorate.server.http.WalEndpoint;
+import io.quorate.server.metrics.CertificateMetrics;
+import io.quorate.server.metrics.HealthMetrics;
+import io.quorate.server.metrics.MembershipMetrics;
+import io.quorate.server.metrics.MetricsPage;
+import io.quorate.server.net.ListenAddress;
+import io.quorate.server.net.PortBinding;
+import io.quorate.server.tls.TlsMaterial;
+import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.ship.HttpShipping;
+import io.quorate.topology.NodeId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A running node with its HTTP server, metrics and failover; {@code quorate node} runs one of these.
+ *
+ * <pre>{@code
+ * NodeBuilder node = QuorateNode.builder("n1", "127.0.0.1:7001", dataDirectory).application(Inventory::new);
+ * QuorateServer server = QuorateServer.builder(node).http("127.0.0.1:8001").failover().start();
+ * }</pre>
+ *
+ * <p>HTTP starts first and stops last, so that health checks are answered while the node recovers and while it drains. Thread-safe.
+ */
+public final class QuorateServer implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(QuorateServer.class);
+
+    private final NodeId name;
+    private final Duration drainTimeout;
+    private final HealthCheck health;
+    private final MetricRegistry metrics = new MetricRegistry();
+
+    // Each is set once during the start, while HTTP threads may already read it.
+    private volatile Optional<NodeHttpServer> http = Optional.empty();
+    private volatile Optional<QuorateNode> node = Optional.empty();
+    private volatile Optional<Failover> failover = Optional.empty();
+
+    /** Guarded by this. */
+    private boolean closed;
+
+    private QuorateServer(ServerBuilder settings) {
+        this.name = settings.node.node();
+        this.drainTimeout = settings.drainTimeout;
+        this.health = new HealthCheck(name);
+    }
+
+    /** Begins to configure a server around a node. The server starts and closes that node. */
+    public static ServerBuilder builder(NodeBuilder node) {
+        return new ServerBuilder(node);
+    }
+
+    static QuorateServer start(ServerBuilder settings) throws IOException {
+        QuorateServer server = new QuorateServer(settings);
+        try {
+            server.open(settings);
+            return server;
+        } catch (IOException | RuntimeException e) {
+            try {
+                server.close();
+            } catch (IOException | RuntimeException suppressed) {
+                e.addSuppressed(suppressed);
+            }
+            throw e;
+        }
+    }
+
+    private void open(ServerBuilder settings) throws IOException {
+        Optional<TlsMaterial> tls = settings.node.tls().map(TlsMaterial::load);
+        registerMetrics(settings);
+        if (settings.http.isPresent()) {
+            http = Optional.of(startHttp(settings, tls));
+        }
+        QuorateNode opened = PortBinding.start(
+                "listen", "listen", ListenAddress.parse(settings.node.listen()), settings.node::start);
+        node = Optional.of(opened);
+        failover = settings.failover.map(timings -> Failover.start(opened, timings.get()));
+        failover.ifPresent(started -> new HealthMetrics(metrics, started).register());
+        health.watch(opened.identity().peer(), opened::host, opened::problem);
+        log.info("[{}] started, incarnation {}", name, opened.identity().incarnation());
+    }
+
+    private void registerMetrics(ServerBuilder settings) {
+        settings.node.tls().ifPresent(files -> CertificateMetrics.register(metrics, files));
+        new MembershipMetrics(metrics, () -> node.flatMap(QuorateNode::membership)).register();
+    }
+
+    private NodeHttpServer startHttp(ServerBuilder settings, Optional<TlsMaterial> tls) throws IOException {
+        ListenAddress address = settings.http.orElseThrow();
+        WalEndpoint standbys = new WalEndpoint(
+                settings.node.shipping().http().map(HttpShipping::seal), () -> node.flatMap(QuorateNode::standbys));
+        MetricsPage page = new MetricsPage(metrics, health);
+        return PortBinding.start(
+                "http",
+                "serve HTTP",
+                address,
+                () -> NodeHttpServer.start(address.resolve(), tls, health, page, standbys));
+    }
+
+    /** Returns the node. Close the server instead of the node, so that leadership is handed over. */
+    public QuorateNode node() {
+        return node.orElseThrow();
+    }
+
+    /** Returns health monitoring and failover, if they are switched on. */
+    public Optional<Failover> failover() {
+        return failover;
+    }
+
+    /** Returns the address of the HTTP server, if it is switched on. */
+    public Optional<InetSocketAddress> httpAddress() {
+        return http.map(NodeHttpServer::address);
+    }
+
+    /** Returns the metrics of the node as a whole; each shard has a registry of its own. What you add is served at {@code /metrics}. */
+    public MetricRegistry metrics() {
+        return metrics;
+    }
+
+    /** Returns whether {@code /ready} would succeed now. It works without HTTP, too. */
+    public boolean isReady() {
+        return health.look().ready();
+    }
+
+    /** Stops being ready, hands leadership to other nodes within the drain timeout, and stops. A second call does nothing. */
+    @Override
+    public synchronized void close() throws IOException {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        health.drain();
+        try {
+            if (node.isPresent()) {
+                stopNode(node.get());
+            }
+        } finally {
+            http.ifPresent(NodeHttpServer::close);
+        }
+    }
+
+    private void stopNode(QuorateNode running) throws IOException {
+        try (running) {
+            running.host().ifPresent(this::drain);
+        }
+        log.info("[{}] stopped", name);
+    }
+
+    private void drain(RatisShardHost host) {
+        host.announceStop();
+        Drain.run(host.all(), host::stays, drainTimeout);
+    }
+}

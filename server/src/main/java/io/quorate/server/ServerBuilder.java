@@ -1,0 +1,91 @@
+package io.quorate.server;
+
+import io.quorate.failover.detector.HealthSettings;
+import io.quorate.server.net.ListenAddress;
+import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.wal.membership.MembershipPreset;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Configures and starts a {@link QuorateServer}. HTTP and failover are off until they are switched on. Nothing is opened before {@link
+ * #start}, which may be called again to restart a server that was closed. Not thread-safe.
+ */
+public final class ServerBuilder {
+    private static final Duration MIN_DRAIN = Duration.ofMillis(1);
+    private static final Duration MAX_DRAIN = Duration.ofHours(1);
+
+    // QuorateServer reads these only while it starts.
+    final NodeBuilder node;
+    Optional<ListenAddress> http = Optional.empty();
+    Optional<Supplier<HealthSettings>> failover = Optional.empty();
+    Duration drainTimeout = Duration.ofSeconds(10);
+
+    ServerBuilder(NodeBuilder node) {
+        this.node = Objects.requireNonNull(node, "node");
+    }
+
+    /**
+     * Serves health checks, metrics and the other HTTP routes, with the node's TLS settings. Without TLS, {@link #start} accepts only a
+     * loopback address.
+     *
+     * @throws IllegalArgumentException if the address is not {@code host:port}
+     */
+    public ServerBuilder http(String hostAndPort) {
+        this.http = Optional.of(ListenAddress.parse(hostAndPort));
+        return this;
+    }
+
+    /** Runs health monitoring and failover, with timings that match the node's membership preset. Switch it on for every node. */
+    public ServerBuilder failover() {
+        this.failover = Optional.of(
+                () -> node.membership() == MembershipPreset.WAN ? HealthSettings.wan() : HealthSettings.lan());
+        return this;
+    }
+
+    /** Runs health monitoring and failover with the given timings. */
+    public ServerBuilder failover(HealthSettings settings) {
+        Objects.requireNonNull(settings, "settings");
+        this.failover = Optional.of(() -> settings);
+        return this;
+    }
+
+    /**
+     * Limits how long {@link QuorateServer#close} waits for other nodes to take over leadership; the default is 10 s.
+     *
+     * @throws IllegalArgumentException if it is not within 1 ms and 1 h
+     */
+    public ServerBuilder drainTimeout(Duration timeout) {
+        if (timeout.compareTo(MIN_DRAIN) < 0 || timeout.compareTo(MAX_DRAIN) > 0) {
+            throw new IllegalArgumentException("drain timeout " + timeout + " is not within 1 ms and 1 h");
+        }
+        this.drainTimeout = timeout;
+        return this;
+    }
+
+    /**
+     * Starts the server. If that fails, nothing stays open.
+     *
+     * @throws IllegalArgumentException if the HTTP address is unsafe, or is the node's own
+     * @throws IOException if a port is taken, or as {@link NodeBuilder#start} does
+     */
+    public QuorateServer start() throws IOException {
+        http.ifPresent(this::checkHttp);
+        return QuorateServer.start(this);
+    }
+
+    private void checkHttp(ListenAddress address) {
+        if (node.tls().isEmpty() && !address.isLoopback()) {
+            throw new IllegalArgumentException(
+                    "HTTP at " + address + " can be reached from other machines, which requires TLS:"
+                            + " call tls(...) on the node's builder, or serve HTTP on 127.0.0.1");
+        }
+        if (address.equals(ListenAddress.parse(node.listen()))) {
+            throw new IllegalArgumentException(
+                    "the node itself listens on " + address + ": choose another port for HTTP");
+        }
+    }
+}

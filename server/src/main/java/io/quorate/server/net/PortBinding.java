@@ -1,0 +1,43 @@
+package io.quorate.server.net;
+
+import java.io.IOException;
+import java.net.BindException;
+
+/** Explains a failure to bind a port in terms of the setting that names it. */
+public final class PortBinding {
+    /** Starts something that binds a port. */
+    public interface Listener<T> {
+        T start() throws IOException;
+    }
+
+    private PortBinding() {}
+
+    /**
+     * Starts a listener.
+     *
+     * @param setting the name of the setting that holds the address
+     * @param purpose completes the words "cannot ... at ADDRESS"
+     * @throws PortInUseException if the port is taken
+     */
+    public static <T> T start(String setting, String purpose, ListenAddress address, Listener<T> listener)
+            throws IOException {
+        try {
+            return listener.start();
+        } catch (IOException e) {
+            for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+                String message = String.valueOf(cause.getMessage());
+                if (message.contains("assign requested address")) {
+                    throw new IOException(
+                            "cannot " + purpose + " at " + address + ", which '" + setting
+                                    + "' names: it is not an address of this machine",
+                            e);
+                }
+                boolean taken = cause instanceof BindException || message.contains("Address already in use");
+                if (taken) {
+                    throw new PortInUseException(setting, purpose, address, e);
+                }
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.quorate.statemachine.node;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.raft.RatisSettings;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.ship.ShippingConfig;
+import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.wal.membership.MembershipPreset;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Configures and starts a {@link QuorateNode}. The defaults suit a few shards on a local network. Each setter throws {@link
+ * IllegalArgumentException} for an invalid value. Nothing is opened before {@link #start}, which may be called again to restart a node
+ * that was closed. Not thread-safe. API: stable.
+ */
+public final class NodeBuilder {
+    private final NodeId node;
+    private final String address;
+    private final Path dataDirectory;
+
+    private String listen;
+    private ApplicationCatalog applications = ApplicationCatalog.builtIn();
+    private Optional<TlsFiles> tls = Optional.empty();
+    private List<String> seeds = List.of();
+    private RocksDbMemory memory = RocksDbMemory.lan();
+    private Optional<StateStoreFactory> stores = Optional.empty();
+    private RatisSettings raft = RatisSettings.lan();
+    private Duration checkpointInterval = NodeConfig.DEFAULT_CHECKPOINT_INTERVAL;
+    private long checkpointBytes = NodeConfig.DEFAULT_CHECKPOINT_BYTES;
+    private long diskReserveBytes = NodeConfig.DEFAULT_DISK_RESERVE_BYTES;
+    private ShippingConfig shipping = ShippingConfig.NONE;
+    private MembershipPreset membership = MembershipPreset.LAN;
+
+    NodeBuilder(NodeId node, String address, Path dataDirectory) {
+        NodeAddress.checkAdvertised(address);
+        this.node = node;
+        this.address = address;
+        this.listen = address;
+        this.dataDirectory = Objects.requireNonNull(dataDirectory, "dataDirectory");
+    }
+
+    /** Binds another {@code host:port} than the advertised one, for example {@code 0.0.0.0:7001}. */
+    public NodeBuilder listen(String hostAndPort) {
+        Peer.checkAddress(hostAndPort);
+        this.listen = hostAndPort;
+        return this;
+    }
+
+    /** Adds an application with a name of its own. The factory must return a new instance on each call, since each replica gets one. */
+    public NodeBuilder application(Supplier<? extends Application> factory) {
+        return applications(applications.with(factory));
+    }
+
+    /** Replaces all applications, which are {@code kv} and {@code log} at first. The metadata shard needs {@code kv}. */
+    public NodeBuilder applications(ApplicationCatalog catalog) {
+        catalog.create(MetadataShard.APPLICATION);
+        this.applications = catalog;
+        return this;
+    }
+
+    /** Secures all connections. Without TLS, anyone who reaches the node's port can read and change everything. */
+    public NodeBuilder tls(TlsFiles files) {
+        this.tls = Optional.of(files);
+        return this;
+    }
+
+    /** Sets the {@code host:port} of nodes to try if no node of the cluster is at its last known address. */
+    public NodeBuilder seeds(List<String> addresses) {
+        addresses.forEach(NodeAddress::parse);
+        this.seeds = List.copyOf(addresses);
+        return this;
+    }
+
+    /** Sizes RocksDB's caches and write buffers; the default is {@link RocksDbMemory#lan}. It has no effect with {@link #stores}. */
+    public NodeBuilder memory(RocksDbMemory budget) {
+        this.memory = Objects.requireNonNull(budget, "budget");
+        return this;
+    }
+
+    /** Uses the caller's storage engine, which the caller closes after the node. By default the node opens and closes RocksDB. */
+    public NodeBuilder stores(StateStoreFactory factory) {
+        this.stores = Optional.of(factory);
+        return this;
+    }
+
+    /** Sets the timings and batch limits of consensus; the default is {@link RatisSettings#lan}. */
+    public NodeBuilder raft(RatisSettings settings) {
+        this.raft = Objects.requireNonNull(settings, "settings");
+        return this;
+    }
+
+    /** Checkpoints a changed shard after this time or this much log, whichever comes first; the defaults are 60 s and 512 MiB. */
+    public NodeBuilder checkpointEvery(Duration interval, long logBytes) {
+        if (interval.compareTo(Duration.ofMillis(1)) < 0) {
+            throw new IllegalArgumentException("checkpoint interval " + interval + " is below 1 ms");
+        }
+        if (logBytes < 1) {
+            throw new IllegalArgumentException("checkpoint log size " + logBytes + " is below 1 byte");
+        }
+        this.checkpointInterval = interval;
+        this.checkpointBytes = logBytes;
+        return this;
+    }
+
+    /** Refuses appends while the disk has less free space than this; the default is 64 MiB. */
+    public NodeBuilder diskReserveBytes(long bytes) {
+        if (bytes < 0) {
+            throw new IllegalArgumentException("disk reserve " + bytes + " is negative");
+        }
+        this.diskReserveBytes = bytes;
+        return this;
+    }
+
+    /** Configures standbys over HTTP and the stores of archives. Standbys over gRPC and archives in directories need no setting. */
+    public NodeBuilder shipping(ShippingConfig config) {
+        this.shipping = Objects.requireNonNull(config, "config");
+        return this;
+    }
+
+    /** Sets the timings of the membership protocol; the default is {@link MembershipPreset#LAN}. */
+    public NodeBuilder membership(MembershipPreset preset) {
+        this.membership = Objects.requireNonNull(preset, "preset");
+        return this;
+    }
+
+    public NodeId node() {
+        return node;
+    }
+
+    /** Returns the advertised {@code host:port}. */
+    public String address() {
+        return address;
+    }
+
+    public Path dataDirectory() {
+        return dataDirectory;
+    }
+
+    public String listen() {
+        return listen;
+    }
+
+    public Optional<TlsFiles> tls() {
+        return tls;
+    }
+
+    public ShippingConfig shipping() {
+        return shipping;
+    }
+
+    public MembershipPreset membership() {
+        return membership;
+    }
+
+    /**
+     * Starts the node. A new node then waits for {@link ClusterAdmin} to make it part of a cluster.
+     *
+     * @throws io.quorate.statemachine.identity.DataDirectoryException if the data directory is another node's, in use, damaged or newer
+     * @throws IOException if a shard's directory is damaged or the port is taken
+     */
+    public QuorateNode start() throws IOException {
+        if (stores.isPresent()) {
+            return start(stores.get(), () -> {});
+        }
+        RocksDbStateStoreFactory rocksDb = new RocksDbStateStoreFactory(memory);
+        try {
+            return start(rocksDb, rocksDb::close);
+        } catch (IOException | RuntimeException e) {
+            rocksDb.close();
+            throw e;
+        }
+    }
+
+    private QuorateNode start(StateStoreFactory engine, Closeable owned) throws IOException {
+        return QuorateNode.start(config(engine), owned);
+    }
+
+    NodeConfig config(StateStoreFactory engine) {
+        return new NodeConfig(
+                node,
+                address,
+                listen,
+                dataDirectory,
+                engine,
+                applications,
+                raft,
+                checkpointInterval,
+                checkpointBytes,
+                diskReserveBytes,
+                tls,
+                shipping,
+                membership,
+                seeds);
+    }
+}
