@@ -61,7 +61,7 @@ final class RegistryFamilies {
 
     private static void sample(List<Sample> samples, PrometheusForm form, Map<String, String> labels, Metric metric) {
         if (metric instanceof Gauge<?> gauge) {
-            samples.add(sample(form.sample(), labels, number(gauge.getValue()) * form.scale()));
+            samples.add(sample(form.sample(), labels, number(form, gauge.getValue()) * form.scale()));
         } else if (metric instanceof Sampling sampling) {
             Snapshot snapshot = sampling.getSnapshot();
             long count = ((Counting) metric).getCount();
@@ -98,10 +98,11 @@ final class RegistryFamilies {
     }
 
     /** Ratis says -1 for a time that there is none of. */
-    private static double number(Object value) {
+    private static double number(PrometheusForm form, Object value) {
         if (value instanceof Boolean flag) {
             return flag ? 1 : 0;
         }
-        return value instanceof Number number && number.doubleValue() >= 0 ? number.doubleValue() : Double.NaN;
+        double result = value instanceof Number number ? number.doubleValue() : Double.NaN;
+        return result < 0 && form.name().startsWith("ratis_") ? Double.NaN : result;
     }
 }

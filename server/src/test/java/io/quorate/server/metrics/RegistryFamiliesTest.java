@@ -94,6 +94,13 @@ class RegistryFamiliesTest {
     }
 
     @Test
+    void anExpiredCertificateHasANegativeTimeLeft() {
+        registry.registerGauge("quorate_tls_expiry_seconds;file=certificate", () -> -1L);
+
+        assertThat(value("quorate_tls_expiry_seconds")).isEqualTo(-1);
+    }
+
+    @Test
     void whatThereIsNoneOfIsNotANumber() {
         registry.register("ratis_x_last_leader_election_elapsed_time", (Gauge<Long>) () -> -1L);
         registry.register("ratis_x_nothing", (Gauge<Long>) () -> null);
