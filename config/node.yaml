@@ -49,6 +49,9 @@ http: 127.0.0.1:7101
 # How fast nodes suspect each other in 'quorate members': lan probes every second, wan every five. Use the same on all nodes.
 # membership: lan
 
+# How much /metrics shows of each replica: full, or lean (about 40 series, for many shards).
+# metrics: full
+
 # Caches and write buffers of all shards together; while the disk is behind, up to 1.6 times as much.
 # memory: 224MiB
 

@@ -10,8 +10,10 @@ import io.quorate.failover.plan.PlannerActivity;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.ops.NodeModule;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -66,6 +68,11 @@ public final class Failover implements AutoCloseable {
     /** Returns this node's newest view without blocking. It is {@linkplain HealthReport#empty empty} while the node does not serve. */
     public HealthReport report() {
         return monitor.report();
+    }
+
+    /** Returns the duration of the monitor's latest successful fsync in the data directory, if there was one. */
+    public Optional<Duration> latestFsync() {
+        return monitor.latestFsync();
     }
 
     /** Returns the counts of this node's planner without blocking. */

@@ -6,9 +6,11 @@ import io.quorate.server.health.HealthCheck;
 import io.quorate.server.http.NodeHttpServer;
 import io.quorate.server.http.WalEndpoint;
 import io.quorate.server.metrics.CertificateMetrics;
+import io.quorate.server.metrics.DiskMetrics;
 import io.quorate.server.metrics.HealthMetrics;
 import io.quorate.server.metrics.MembershipMetrics;
 import io.quorate.server.metrics.MetricsPage;
+import io.quorate.server.metrics.PlannerMetrics;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.server.net.PortBinding;
 import io.quorate.server.tls.TlsMaterial;
@@ -87,11 +89,13 @@ public final class QuorateServer implements AutoCloseable {
         node = Optional.of(opened);
         failover = settings.failover.map(timings -> Failover.start(opened, timings.get()));
         failover.ifPresent(started -> new HealthMetrics(metrics, started).register());
+        failover.ifPresent(started -> PlannerMetrics.register(metrics, started::activity));
         health.watch(opened.identity().peer(), opened::host, opened::problem);
         log.info("[{}] started, incarnation {}", name, opened.identity().incarnation());
     }
 
     private void registerMetrics(ServerBuilder settings) {
+        DiskMetrics.register(metrics, settings.node.dataDirectory(), settings.node.diskReserveBytes());
         settings.node.tls().ifPresent(files -> CertificateMetrics.register(metrics, files));
         new MembershipMetrics(metrics, () -> node.flatMap(QuorateNode::membership)).register();
     }
@@ -100,7 +104,7 @@ public final class QuorateServer implements AutoCloseable {
         ListenAddress address = settings.http.orElseThrow();
         WalEndpoint standbys = new WalEndpoint(
                 settings.node.shipping().http().map(HttpShipping::seal), () -> node.flatMap(QuorateNode::standbys));
-        MetricsPage page = new MetricsPage(metrics, health);
+        MetricsPage page = new MetricsPage(metrics, health, settings.metricsLevel);
         return PortBinding.start(
                 "http",
                 "serve HTTP",

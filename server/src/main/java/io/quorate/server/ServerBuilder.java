@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.failover.detector.HealthSettings;
+import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.wal.membership.MembershipPreset;
@@ -22,6 +23,7 @@ public final class ServerBuilder {
     final NodeBuilder node;
     Optional<ListenAddress> http = Optional.empty();
     Optional<Supplier<HealthSettings>> failover = Optional.empty();
+    MetricsLevel metricsLevel = MetricsLevel.FULL;
     Duration drainTimeout = Duration.ofSeconds(10);
 
     ServerBuilder(NodeBuilder node) {
@@ -50,6 +52,12 @@ public final class ServerBuilder {
     public ServerBuilder failover(HealthSettings settings) {
         Objects.requireNonNull(settings, "settings");
         this.failover = Optional.of(() -> settings);
+        return this;
+    }
+
+    /** Chooses how much {@code /metrics} shows of each replica; the default is {@link MetricsLevel#FULL}. */
+    public ServerBuilder metrics(MetricsLevel level) {
+        this.metricsLevel = Objects.requireNonNull(level, "level");
         return this;
     }
 

@@ -8,6 +8,7 @@ import io.quorate.cli.setting.PathText;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.cli.yaml.YamlFile;
+import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.server.tls.TlsException;
 import io.quorate.server.tls.TlsMaterial;
@@ -99,6 +100,7 @@ public final class ConfigFile {
                 .orElse(preset.sendDelay());
         MembershipPreset membership =
                 root.optional("membership", ConfigFile::membership).orElse(MembershipPreset.LAN);
+        MetricsLevel metrics = root.optional("metrics", ConfigFile::metrics).orElse(MetricsLevel.FULL);
         Limits limits = root.section("limits")
                 .flatMap(section -> limits(section, preset))
                 .orElse(preset.limits());
@@ -125,6 +127,7 @@ public final class ConfigFile {
                 archiveKey,
                 s3,
                 promoteStandbysAfter,
+                metrics,
                 drain,
                 sendDelay,
                 membership,
@@ -136,6 +139,14 @@ public final class ConfigFile {
             case "lan" -> MembershipPreset.LAN;
             case "wan" -> MembershipPreset.WAN;
             default -> throw new IllegalArgumentException("there is no preset '" + text + "', only lan, wan");
+        };
+    }
+
+    private static MetricsLevel metrics(String text) {
+        return switch (Keywords.normalize(text)) {
+            case "full" -> MetricsLevel.FULL;
+            case "lean" -> MetricsLevel.LEAN;
+            default -> throw new IllegalArgumentException("there is no level '" + text + "', only full, lean");
         };
     }
 

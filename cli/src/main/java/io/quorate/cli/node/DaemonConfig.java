@@ -1,6 +1,7 @@
 package io.quorate.cli.node;
 
 import io.quorate.archive.s3.S3Access;
+import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -32,6 +33,7 @@ import java.util.Optional;
  * @param archiveKey by which archives are encrypted
  * @param s3 how archives in S3 are reached
  * @param promoteStandbysAfter silence of their primaries after which standbys take their place, 15 s to 24 h; empty for never
+ * @param metrics how much {@code /metrics} shows of each replica
  * @param drain for how long a stop may hand over what the node leads, 1 ms to 1 h
  * @param sendDelay as {@link io.quorate.statemachine.raft.RatisSettings#sendDelay}
  * @param membership timings of the membership protocol
@@ -54,6 +56,7 @@ public record DaemonConfig(
         Optional<Path> archiveKey,
         S3Access s3,
         Optional<Duration> promoteStandbysAfter,
+        MetricsLevel metrics,
         Duration drain,
         Duration sendDelay,
         MembershipPreset membership,

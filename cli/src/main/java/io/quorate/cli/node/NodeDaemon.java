@@ -47,7 +47,10 @@ public final class NodeDaemon implements AutoCloseable {
     }
 
     private static ServerBuilder serverBuilder(DaemonConfig config, NodeBuilder node) {
-        ServerBuilder server = QuorateServer.builder(node).failover().drainTimeout(config.drain());
+        ServerBuilder server = QuorateServer.builder(node)
+                .failover()
+                .drainTimeout(config.drain())
+                .metrics(config.metrics());
         config.http().ifPresent(address -> server.http(address.toString()));
         return server;
     }

@@ -8,6 +8,7 @@ import io.quorate.cli.setting.PathText;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigProblem;
+import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.membership.MembershipPreset;
 import java.nio.file.Files;
@@ -83,6 +84,7 @@ class ConfigFileTest {
                 drain: 250ms
                 sendDelay: 0ms
                 membership: wan
+                metrics: lean
                 promoteStandbysAfter: 90s
                 tls:
                   certificate: n1.crt
@@ -107,6 +109,7 @@ class ConfigFileTest {
         assertThat(config.drain()).isEqualTo(Duration.ofMillis(250));
         assertThat(config.sendDelay()).isZero();
         assertThat(config.membership()).isEqualTo(MembershipPreset.WAN);
+        assertThat(config.metrics()).isEqualTo(MetricsLevel.LEAN);
         assertThat(config.promoteStandbysAfter()).contains(Duration.ofSeconds(90));
         assertThat(config.tls()).hasValueSatisfying(tls -> {
             assertThat(tls.privateKey()).isEqualTo(directory.resolve("n1.key"));
@@ -227,6 +230,7 @@ class ConfigFileTest {
                 "archiveKey: n.yaml  | n.yaml cannot be read",
                 "sendDelay: 1s       | and 37ms",
                 "membership: moon    | only lan, wan",
+                "metrics: none       | only full, lean",
                 "s3: {endpoint: x}   | 'x' is no address such as https://s3.example.org",
             })
     void aBadSettingIsNamedByItsLine(String line, String message) {

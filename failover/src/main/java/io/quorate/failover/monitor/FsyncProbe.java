@@ -9,6 +9,8 @@ import io.quorate.wal.io.Directory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
 
 /** Overwrites and syncs one page in the data directory. This measures the disk alike for all engines, and on an idle node too. */
 final class FsyncProbe {
@@ -18,10 +20,15 @@ final class FsyncProbe {
     private final Directory directory;
     private final DiskGuard space;
     private final byte[] page = new byte[PAGE_BYTES];
+    private volatile Optional<Duration> latest = Optional.empty();
 
     FsyncProbe(Path dataDirectory, long reserveBytes) {
         this.directory = Directory.onDisk(dataDirectory);
         this.space = new DiskGuard(dataDirectory, reserveBytes);
+    }
+
+    Optional<Duration> latest() {
+        return latest;
     }
 
     /** Blocks for as long as the disk does. */
@@ -32,7 +39,9 @@ final class FsyncProbe {
             file.write(page, 0, page.length, 0);
             long start = System.nanoTime();
             file.sync();
-            return new ProbeResult(Math.max(1, (System.nanoTime() - start) / 1000), "", space.isFull());
+            long nanos = System.nanoTime() - start;
+            latest = Optional.of(Duration.ofNanos(nanos));
+            return new ProbeResult(Math.max(1, nanos / 1000), "", space.isFull());
         } catch (IOException e) {
             return new ProbeResult(0, NodeProblems.describe(e), OutOfSpace.isCauseOf(e));
         }

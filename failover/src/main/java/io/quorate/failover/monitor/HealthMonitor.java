@@ -6,6 +6,7 @@ import io.quorate.failover.detector.HealthSettings;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.topology.PeerId;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -45,6 +46,10 @@ public final class HealthMonitor implements NodeModule, HealthSource {
     @Override
     public HealthReport report() {
         return running.map(MonitorLoop::report).orElseGet(() -> HealthReport.empty(self));
+    }
+
+    public Optional<Duration> latestFsync() {
+        return running.flatMap(MonitorLoop::latestFsync);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -139,6 +140,10 @@ final class MonitorLoop implements PeerTransport.Receiver, AutoCloseable {
 
     private static long clockMillis() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    Optional<Duration> latestFsync() {
+        return probe.latest();
     }
 
     /** Waits briefly for a probe in progress, because the node is about to release its directory. */

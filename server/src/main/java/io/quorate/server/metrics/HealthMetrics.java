@@ -6,6 +6,7 @@ import io.quorate.failover.Failover;
 import io.quorate.failover.detector.Assessment;
 import io.quorate.failover.detector.Health;
 import io.quorate.failover.detector.HealthCause;
+import io.quorate.failover.detector.HealthReport;
 import io.quorate.failover.detector.NodeAssessment;
 import io.quorate.failover.detector.ReplicaAssessment;
 import io.quorate.failover.detector.ShardAssessment;
@@ -45,11 +46,27 @@ public final class HealthMetrics {
         gauge(
                 MetricName.of("quorate_health_trusts_timers"),
                 () -> failover.report().trustsTimers() ? 1L : 0L);
+        gauge(MetricName.of("quorate_health_offline_shards"), this::offlineShards);
+        registry.registerGauge(
+                "quorate_disk_fsync_seconds",
+                () -> failover.latestFsync().map(time -> time.toNanos() / 1e9).orElse(Double.NaN));
         failover.addListener(event -> {
             if (event.shard().isEmpty()) {
                 changes.get(event.now().state()).incrementAndGet();
             }
         });
+    }
+
+    /** Such a shard has no replica that could export a metric of its own. */
+    private long offlineShards() {
+        HealthReport report = failover.report();
+        return report.shards().values().stream()
+                .map(ShardAssessment::replicas)
+                .filter(replicas -> !replicas.isEmpty()
+                        && replicas.stream()
+                                .allMatch(replica ->
+                                        report.stateOf(replica.member().id()) == Health.FAILED))
+                .count();
     }
 
     private long nodes(Predicate<Assessment> counted) {

@@ -10,7 +10,7 @@ final class MetricHelp {
             Map.entry("quorate_apply_seconds", "Applying a batch of entries, the write to the store included."),
             Map.entry(
                     "quorate_batch_answer_seconds",
-                    "From the making of a batch to the answers of its appends, on the leader."),
+                    "From the making of a batch to the answers of its appends, on the replica that took them."),
             Map.entry("quorate_batch_bytes", "Bytes of a batch that was handed to consensus."),
             Map.entry("quorate_batch_records", "Records of a batch that was handed to consensus."),
             Map.entry("quorate_batcher_in_flight", "Batches on their way through consensus."),
@@ -18,6 +18,24 @@ final class MetricHelp {
             Map.entry("quorate_batcher_queued_records", "Records that wait on the leader."),
             Map.entry("quorate_checkpoint_age_seconds", "Since the last checkpoint, or since the shard was opened."),
             Map.entry("quorate_checkpoint_seconds", "Making a checkpoint durable."),
+            Map.entry("quorate_disk_size_bytes", "Size of the data directory's file system."),
+            Map.entry(
+                    "quorate_disk_free_bytes",
+                    "Space that the node can still use on the data directory's file system."),
+            Map.entry("quorate_disk_reserve_bytes", "With less free space, the node rejects appends."),
+            Map.entry("quorate_disk_fsync_seconds", "Duration of the health monitor's latest successful fsync."),
+            Map.entry(
+                    "quorate_failover_active",
+                    "1 if this node plans failover, and failover is enabled and not paused."),
+            Map.entry("quorate_failover_running_actions", "Changes that this node's planner is making."),
+            Map.entry("quorate_failover_holds", "Shards and nodes on which the planner does not act, by cause."),
+            Map.entry("quorate_failover_actions_total", "Changes that this node's planner has completed, by kind."),
+            Map.entry("quorate_failover_failures_total", "Failed attempts of this node's planner, by kind."),
+            Map.entry("quorate_gossip_log_bytes", "Size of a gossip replica's log."),
+            Map.entry("quorate_gossip_unshipped_entries", "Writes taken here that no other replica has confirmed."),
+            Map.entry("quorate_gossip_unstable_entries", "Writes that not all replicas are known to have applied."),
+            Map.entry("quorate_gossip_silence_seconds", "Longest time since another replica was heard from."),
+            Map.entry("quorate_health_offline_shards", "Shards whose replicas are all on failed nodes."),
             Map.entry(
                     "quorate_health_nodes",
                     "Nodes in each state (unknown, healthy, degraded, failed), as this node sees them."),

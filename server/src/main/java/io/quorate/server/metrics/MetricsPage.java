@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /**
- * Everything that a node measures, in Prometheus' text format: its own registry, the state of its shards, its process, and what Ratis
- * measures of this peer (other peers of the same process are left out). Thread-safe.
+ * What a node measures, in Prometheus' text format: its own registry, the state of its shards, its process, and what Ratis
+ * measures of this peer (other peers of the same process are left out), as far as its {@link MetricsLevel} includes them. Thread-safe.
  */
 public final class MetricsPage {
     /** What Prometheus' own library measures of a process, under the names that dashboards know. */
@@ -41,8 +41,14 @@ public final class MetricsPage {
     private final MetricRegistry own;
     private final HealthCheck health;
     private final ShardCollector shards;
+    private final MetricsLevel level;
 
     public MetricsPage(MetricRegistry own, HealthCheck health) {
+        this(own, health, MetricsLevel.FULL);
+    }
+
+    public MetricsPage(MetricRegistry own, HealthCheck health, MetricsLevel level) {
+        this.level = Objects.requireNonNull(level, "level");
         this.own = Objects.requireNonNull(own, "own");
         this.health = Objects.requireNonNull(health, "health");
         this.shards = new ShardCollector(health::look);
@@ -59,6 +65,22 @@ public final class MetricsPage {
     }
 
     private List<MetricFamilySamples> collect() {
+        List<MetricFamilySamples> all = new ArrayList<>(shards.collect());
+        all.add(ShardCollector.engines(health.shards()));
+        all.addAll((level == MetricsLevel.LEAN ? lean() : full()).all());
+        JVM.forEach(collector -> all.addAll(collector.collect()));
+        return all;
+    }
+
+    /** Does not visit the registry of Ratis, which holds most of a node's metrics. */
+    private RegistryFamilies lean() {
+        RegistryFamilies families = new RegistryFamilies(new ShardLabels(Map.of()));
+        families.add(own);
+        health.shards().forEach(shard -> families.addLean(shard.metrics()));
+        return families;
+    }
+
+    private RegistryFamilies full() {
         RegistryFamilies families = new RegistryFamilies(new ShardLabels(shardsByGroup()));
         families.add(own);
         health.shards().forEach(shard -> families.add(shard.metrics()));
@@ -69,10 +91,7 @@ public final class MetricsPage {
                     (name, metric) ->
                             self.equals(MetricName.parse(name).labels().get("peer")));
         }
-        List<MetricFamilySamples> all = new ArrayList<>(shards.collect());
-        all.addAll(families.all());
-        JVM.forEach(collector -> all.addAll(collector.collect()));
-        return all;
+        return families;
     }
 
     private Map<String, String> shardsByGroup() {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.DoublePredicate;
 
 /**
  * Metrics of Dropwizard as families of Prometheus: one family a name, with a help text, the units of {@link PrometheusForm}, and for
@@ -40,11 +41,20 @@ final class RegistryFamilies {
 
     /** Adds what the filter lets through. */
     void add(MetricRegistry registry, MetricFilter filter) {
+        add(registry, filter, bound -> true);
+    }
+
+    /** Adds the part of a replica's registry that belongs to {@link MetricsLevel#LEAN}. */
+    void addLean(MetricRegistry registry) {
+        add(registry, (name, metric) -> LeanSelection.keepsMetric(name), LeanSelection::keepsBucket);
+    }
+
+    private void add(MetricRegistry registry, MetricFilter filter, DoublePredicate buckets) {
         registry.getMetrics().forEach((name, metric) -> {
             if (filter.matches(name, metric)) {
                 PrometheusForm form = PrometheusForm.of(name, metric);
                 Family family = families.computeIfAbsent(form.name(), unused -> new Family(form, new ArrayList<>()));
-                sample(family.samples(), form, labels.of(name), metric);
+                sample(family.samples(), form, labels.of(name), metric, buckets);
             }
         });
     }
@@ -59,7 +69,12 @@ final class RegistryFamilies {
                 .toList();
     }
 
-    private static void sample(List<Sample> samples, PrometheusForm form, Map<String, String> labels, Metric metric) {
+    private static void sample(
+            List<Sample> samples,
+            PrometheusForm form,
+            Map<String, String> labels,
+            Metric metric,
+            DoublePredicate buckets) {
         if (metric instanceof Gauge<?> gauge) {
             samples.add(sample(form.sample(), labels, number(form, gauge.getValue()) * form.scale()));
         } else if (metric instanceof Sampling sampling) {
@@ -67,6 +82,7 @@ final class RegistryFamilies {
             long count = ((Counting) metric).getCount();
             if (metric instanceof BucketTimer timer) {
                 SortedMap<Double, Long> counts = timer.countsUpTo();
+                counts.keySet().removeIf(bound -> !buckets.test(bound));
                 counts.forEach((bound, values) ->
                         samples.add(sample(form.name() + "_bucket", with(labels, "le", bound), values)));
                 count = counts.get(counts.lastKey()); // of the same moment

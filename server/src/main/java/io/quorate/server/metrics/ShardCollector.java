@@ -4,8 +4,11 @@ import io.prometheus.client.Collector;
 import io.prometheus.client.GaugeMetricFamily;
 import io.quorate.server.health.NodeHealth;
 import io.quorate.server.health.ShardHealth;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.LogStatus;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -36,7 +39,7 @@ final class ShardCollector extends Collector {
         node.unreadable().keySet().forEach(shard -> healthy.addMetric(List.of(shard), 0));
         families.add(healthy);
         families.add(of(shards, "leader", "1 where this node leads.", s -> flag(s.leads())));
-        families.add(of(shards, "epoch", "Raft term.", LogStatus::epoch));
+        families.add(of(shards, "epoch", "The Raft term or Paxos epoch; 0 for a gossip shard.", LogStatus::epoch));
         families.add(of(shards, "applied_lsn", "Last LSN applied here.", s -> s.applied()
                 .value()));
         families.add(of(shards, "applied_index", "Consensus index applied here.", LogStatus::appliedIndex));
@@ -46,7 +49,21 @@ final class ShardCollector extends Collector {
         families.add(of(shards, "voters", "Peers with a vote.", s -> s.peers().stream()
                 .filter(peer -> peer.role().votes())
                 .count()));
+        families.add(of(shards, "replicas", "Members, with or without a vote.", s -> s.peers()
+                .size()));
         return families;
+    }
+
+    /** Names the engine of each shard, so that a query can tell which shards need a leader. */
+    static MetricFamilySamples engines(Collection<HostedShard> shards) {
+        GaugeMetricFamily family = new GaugeMetricFamily(
+                "quorate_shard_engine", "Always 1; the label names the shard's engine.", List.of("engine", "shard"));
+        for (HostedShard shard : shards) {
+            ShardDescriptor descriptor = shard.descriptor();
+            family.addMetric(
+                    List.of(descriptor.consensus().engine(), descriptor.shard().value()), 1);
+        }
+        return family;
     }
 
     private static double flag(boolean value) {

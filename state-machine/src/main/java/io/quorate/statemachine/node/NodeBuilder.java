@@ -154,6 +154,10 @@ public final class NodeBuilder {
         return listen;
     }
 
+    public long diskReserveBytes() {
+        return diskReserveBytes;
+    }
+
     public Optional<TlsFiles> tls() {
         return tls;
     }

@@ -129,7 +129,14 @@ public final class MultiMasterReplica implements HostedShard {
             }
         }
         if (!commands.isEmpty()) {
-            group.write(commands, concern, timeout, (i, outcome) -> counted.completed(positions[i], outcome));
+            long began = System.nanoTime();
+            int last = commands.size() - 1;
+            group.write(commands, concern, timeout, (i, outcome) -> {
+                if (i == last && !(outcome instanceof Rejected)) {
+                    metrics.answered(System.nanoTime() - began);
+                }
+                counted.completed(positions[i], outcome);
+            });
         }
     }
 

@@ -1,0 +1,17 @@
+package io.quorate.server.metrics;
+
+import java.util.Locale;
+
+/** How many series {@code /metrics} has for each replica. Those of the node and the JVM are the same at every level. API: stable. */
+public enum MetricsLevel {
+    /** Everything that Quorate and Apache Ratis measure. This is the default. */
+    FULL,
+    /** About 40 series, which include all that the supplied dashboard and alert rules use. Each means the same as at {@link #FULL}. */
+    LEAN;
+
+    /** Returns the name in a configuration file. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}
