@@ -29,7 +29,7 @@ public final class ArbiterModule implements NodeModule {
         setup = new GuardSetup(node.cluster(), node.settings().tls());
         standby = new StandbyRequests(duties, node.settings().tls());
 
-        node.serveRead(ArbiterProtocol.STATUS, call -> status(led(call)));
+        node.serveToReaders(ArbiterProtocol.STATUS, call -> status(led(call)));
         node.serveChange(ArbiterProtocol.SET, call -> setup.set(led(call), call));
         node.serveChange(
                 ArbiterProtocol.REMOVE,

@@ -59,17 +59,17 @@ public final class FailoverModule implements NodeModule {
             loop.close();
             store.close();
         };
-        node.serveRead(STATUS, arguments -> {
+        node.serveToReaders(STATUS, arguments -> {
             FailoverTransaction now = store.read();
             return FailoverJson.write(
                     new FailoverStatus(now.policy(), node.self().node(), loop.preview(now, now.policy())));
         });
-        node.serveRead(PLAN, arguments -> {
+        node.serveToReaders(PLAN, arguments -> {
             FailoverTransaction now = store.read();
             return FailoverJson.write(
                     loop.preview(now, now.policy().withEnabled(true).withPaused(false)));
         });
-        node.serveRead(
+        node.serveToReaders(
                 HISTORY,
                 arguments -> FailoverJson.writeHistory(
                         store.read().history(arguments.path("limit").asInt())));

@@ -29,7 +29,8 @@ public final class HealthMonitor implements NodeModule, HealthSource {
 
     @Override
     public void start(ModuleContext node) {
-        node.serveRead(HEALTH, arguments -> HealthJson.write(report())); // first, because it refuses a second monitor
+        node.serveToReaders(
+                HEALTH, arguments -> HealthJson.write(report())); // first, because it refuses a second monitor
         node.addToStatus(HEALTH, () -> HealthJson.write(report()));
         MonitorLoop loop = new MonitorLoop(node, settings, listeners);
         running = Optional.of(loop);

@@ -25,6 +25,31 @@ public final class AccessControl {
         return policy.isPresent();
     }
 
+    /** Returns the policy in force. */
+    public Optional<AccessPolicy> policy() {
+        return policy;
+    }
+
+    /**
+     * Replaces the policy. It also applies to open connections, from their next request on.
+     *
+     * @throws IllegalStateException if the node was started without a policy
+     */
+    public synchronized void update(AccessPolicy next) {
+        if (!isEnforced()) {
+            throw new IllegalStateException("the node was started without an access policy; restart it with one");
+        }
+        if (!policy.get().equals(next)) {
+            policy = Optional.of(next);
+            audit.action(next.toString(), "access policy replaced");
+        }
+    }
+
+    /** Writes the number of refusals that the audit log left out, if that is due. A node calls this periodically. */
+    public void flushAudit() {
+        audit.flush();
+    }
+
     /**
      * Identifies a caller. A token takes precedence over a certificate, even if the token is unknown.
      *

@@ -1,6 +1,8 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.net.TokenHeader;
 import io.quorate.statemachine.tls.FileKeyManager;
 import io.quorate.statemachine.tls.FileTrustManager;
 import java.util.Optional;
@@ -25,9 +27,11 @@ final class Channels {
 
     private final EventLoop loop;
     private final Optional<SslContext> tls;
+    private final Optional<AccessToken> token;
 
     Channels(ClientConfig config, EventLoop loop) {
         this.loop = loop;
+        this.token = config.token();
         this.tls = config.tls().map(Channels::context);
     }
 
@@ -62,6 +66,7 @@ final class Channels {
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .disableRetry();
         tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
+        TokenHeader.attach(builder, token, tls.isPresent());
         return builder.build();
     }
 }

@@ -1,7 +1,9 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.core.WriterSettings;
 import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.net.TokenHeader;
 import io.quorate.topology.ClusterId;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.apache.ratis.grpc.GrpcTlsConfig;
  * @param minBackoff first wait after a refusal that may pass
  * @param maxBackoff longest wait
  * @param connectTimeout until a connection must be up, and the longest silence of a node that was asked for a sign of life
+ * @param token identifies the client in place of a certificate; it needs TLS
  */
 public record ClientConfig(
         List<String> seeds,
@@ -37,7 +40,8 @@ public record ClientConfig(
         Duration stallAfter,
         Duration minBackoff,
         Duration maxBackoff,
-        Duration connectTimeout) {
+        Duration connectTimeout,
+        Optional<AccessToken> token) {
     /** Results that a session holds are bounded at the nodes; half of their bound. */
     private static final int WINDOW = 1 << 15;
 
@@ -49,6 +53,7 @@ public record ClientConfig(
         seeds.forEach(NodeAddress::parse);
         Objects.requireNonNull(cluster, "cluster");
         Objects.requireNonNull(tls, "tls");
+        TokenHeader.requireTls(token, tls.isPresent());
         Objects.requireNonNull(whenFull, "whenFull");
         if (seeds.isEmpty()) {
             throw new IllegalArgumentException("no seed address");
@@ -67,6 +72,36 @@ public record ClientConfig(
         if (sessionTtl.compareTo(Duration.ofSeconds(1)) < 0 || sessionTtl.compareTo(LONGEST_TIMEOUT) > 0) {
             throw new IllegalArgumentException("sessionTtl " + sessionTtl + " is not within 1 s to 24 days");
         }
+    }
+
+    /** A client without a token. */
+    public ClientConfig(
+            List<String> seeds,
+            Optional<ClusterId> cluster,
+            Optional<GrpcTlsConfig> tls,
+            int maxOutstanding,
+            long maxOutstandingBytes,
+            BackPressure whenFull,
+            Duration timeout,
+            Duration sessionTtl,
+            Duration stallAfter,
+            Duration minBackoff,
+            Duration maxBackoff,
+            Duration connectTimeout) {
+        this(
+                seeds,
+                cluster,
+                tls,
+                maxOutstanding,
+                maxOutstandingBytes,
+                whenFull,
+                timeout,
+                sessionTtl,
+                stallAfter,
+                minBackoff,
+                maxBackoff,
+                connectTimeout,
+                Optional.empty());
     }
 
     private static void atLeastAMillisecond(String name, Duration value) {
@@ -115,7 +150,8 @@ public record ClientConfig(
                 stallAfter,
                 minBackoff,
                 maxBackoff,
-                connectTimeout);
+                connectTimeout,
+                token);
     }
 
     /** The same, over TLS with these certificates. */
@@ -132,7 +168,8 @@ public record ClientConfig(
                 stallAfter,
                 minBackoff,
                 maxBackoff,
-                connectTimeout);
+                connectTimeout,
+                token);
     }
 
     /**
@@ -156,7 +193,8 @@ public record ClientConfig(
                 stallAfter,
                 minBackoff,
                 maxBackoff,
-                connectTimeout);
+                connectTimeout,
+                token);
     }
 
     /**
@@ -177,7 +215,8 @@ public record ClientConfig(
                 stallAfter,
                 minBackoff,
                 maxBackoff,
-                connectTimeout);
+                connectTimeout,
+                token);
     }
 
     /**
@@ -199,7 +238,30 @@ public record ClientConfig(
                 stallAfter,
                 minBackoff,
                 maxBackoff,
-                connectTimeout);
+                connectTimeout,
+                token);
+    }
+
+    /**
+     * The same, identified by a token.
+     *
+     * @throws IllegalArgumentException unless TLS has been set
+     */
+    public ClientConfig withToken(AccessToken newToken) {
+        return new ClientConfig(
+                seeds,
+                cluster,
+                tls,
+                maxOutstanding,
+                maxOutstandingBytes,
+                whenFull,
+                timeout,
+                sessionTtl,
+                stallAfter,
+                minBackoff,
+                maxBackoff,
+                connectTimeout,
+                Optional.of(newToken));
     }
 
     WriterSettings writerSettings() {

@@ -6,6 +6,8 @@ import io.quorate.statemachine.client.core.SeedPoll;
 import io.quorate.statemachine.client.core.ShardEvent;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.RejectReason;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -260,6 +262,15 @@ final class ClientLoop {
     void refused(String address, String why) {
         if (!closing) {
             List.copyOf(shards).forEach(shard -> shard.wrongCluster(address, why));
+        }
+    }
+
+    /** Tells all shards that the node at an address gives this client no role. */
+    void denied(String address, String why) {
+        if (!closing) {
+            ShardEvent refusal =
+                    new ShardEvent.LocateRefused(address, new Rejected(RejectReason.PERMISSION_DENIED, why));
+            List.copyOf(shards).forEach(shard -> shard.step(refusal));
         }
     }
 

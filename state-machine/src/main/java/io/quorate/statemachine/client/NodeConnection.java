@@ -2,6 +2,7 @@ package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
+import io.quorate.statemachine.service.AccessGate;
 import io.quorate.statemachine.service.ConnectionProblem;
 import io.quorate.statemachine.service.QuorateMethods;
 import io.quorate.statemachine.wire.ClientRequest;
@@ -62,7 +63,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
         this.liveness = new Liveness(loop.config().connectTimeout().toNanos(), now);
         this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
         gathered.add(new ClientRequest.Hello(
-                ClientRequest.Hello.MULTI_MASTER, loop.binding().cluster()));
+                ClientRequest.Hello.ACCESS_CONTROL, loop.binding().cluster()));
     }
 
     void start() {
@@ -306,8 +307,14 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
     @Override
     public void onClose(Status status, Metadata trailers) {
         // Later: the transport may say so in the middle of a call to it.
-        loop.later(() -> lose("connection to node " + address + ": "
-                + ConnectionProblem.of(status, welcome.isPresent()).text()));
+        loop.later(() -> {
+            String why = "connection to node " + address + ": "
+                    + ConnectionProblem.of(status, welcome.isPresent()).text();
+            lose(why);
+            if (AccessGate.isRefusal(status)) {
+                loop.denied(address, why);
+            }
+        });
     }
 
     /** Ends this life; tells everybody who waits for it. */

@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.cluster.admin.ClusterFounding;
 import io.quorate.statemachine.cluster.admin.EachReplica;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
@@ -11,6 +12,7 @@ import io.quorate.statemachine.cluster.admin.VersionRaise;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.net.NodeAddress;
@@ -57,12 +59,19 @@ public final class ClusterAdmin implements AutoCloseable {
     private final MemberChanges members;
     private final List<String> seeds;
     private final Optional<TlsFiles> tls;
+    private final Optional<AccessToken> token;
     private final Duration patience;
     private final Consumer<String> progress;
 
     /** For the nodes at these addresses, with half a minute for each call, without TLS and saying nothing. */
     public static ClusterAdmin of(String... seeds) {
         return new ClusterAdmin(List.of(seeds), Optional.empty(), Duration.ofSeconds(30), line -> {});
+    }
+
+    /** For the nodes at these addresses, over TLS and with a token, with half a minute for each call. */
+    public static ClusterAdmin of(TlsFiles tls, AccessToken token, String... seeds) {
+        Duration timeout = Duration.ofSeconds(30);
+        return new ClusterAdmin(List.of(seeds), Optional.of(tls), Optional.of(token), timeout, timeout, line -> {});
     }
 
     /**
@@ -80,13 +89,25 @@ public final class ClusterAdmin implements AutoCloseable {
      */
     public ClusterAdmin(
             List<String> seeds, Optional<TlsFiles> tls, Duration patience, Duration reach, Consumer<String> progress) {
+        this(seeds, tls, Optional.empty(), patience, reach, progress);
+    }
+
+    /** @param token identifies the caller in place of a certificate; it needs TLS */
+    public ClusterAdmin(
+            List<String> seeds,
+            Optional<TlsFiles> tls,
+            Optional<AccessToken> token,
+            Duration patience,
+            Duration reach,
+            Consumer<String> progress) {
         if (seeds.isEmpty()) {
             throw new IllegalArgumentException("no address of a node");
         }
         seeds.forEach(NodeAddress::parse);
         this.seeds = List.copyOf(seeds);
         this.tls = tls;
-        this.calls = new ClusterCalls(this.seeds, tls, patience, reach, progress);
+        this.token = token;
+        this.calls = new ClusterCalls(new AdminClient(tls, token), this.seeds, patience, reach, progress);
         this.members = new MemberChanges(calls, patience, progress);
         this.patience = patience;
         this.progress = progress;
@@ -277,7 +298,7 @@ public final class ClusterAdmin implements AutoCloseable {
      * @throws AdminException if there is no such shard, or it has no leader in time
      */
     public ClusterObjects objects(ShardId shard) {
-        return new ClusterObjects(calls, tls, shard);
+        return new ClusterObjects(calls, tls, token, shard);
     }
 
     /** A shard's replication slots, by its leader. */
@@ -547,6 +568,10 @@ public final class ClusterAdmin implements AutoCloseable {
 
     Optional<TlsFiles> tls() {
         return tls;
+    }
+
+    Optional<AccessToken> token() {
+        return token;
     }
 
     @Override

@@ -2,11 +2,14 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.ObjectJson;
 import io.quorate.statemachine.node.watch.ChunkHosts;
+import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.stripe.ChunkHost;
@@ -40,7 +43,7 @@ public final class ClusterObjects implements AutoCloseable {
     private final UUID chunkGroup;
     private final GrpcChunkNodes nodes;
 
-    ClusterObjects(ClusterCalls calls, Optional<TlsFiles> tls, ShardId shard) {
+    ClusterObjects(ClusterCalls calls, Optional<TlsFiles> tls, Optional<AccessToken> token, ShardId shard) {
         this.calls = calls;
         this.shard = shard;
         JsonNode leader = calls.leader(shard, calls.deadline());
@@ -48,7 +51,7 @@ public final class ClusterObjects implements AutoCloseable {
         this.group = descriptor.groupId();
         this.chunkGroup = descriptor.chunkGroupId();
         Map<NodeId, ChunkHost> hosts = ChunkHosts.ask(calls);
-        this.nodes = new GrpcChunkNodes(descriptor::cluster, () -> hosts, tls);
+        this.nodes = new GrpcChunkNodes(descriptor::cluster, () -> hosts, new NodeChannels(tls, token));
     }
 
     /** The objects, to be written and read. */
@@ -134,7 +137,7 @@ public final class ClusterObjects implements AutoCloseable {
             try {
                 return calls.onLeader(shard, operation, arguments, calls.deadline());
             } catch (AdminException e) {
-                throw e.error().equals("REFUSED")
+                throw e.error().equals("REFUSED") || e.error().equals(PermissionDeniedException.ERROR)
                         ? new RefusedException(e.getMessage())
                         : new IOException(e.getMessage(), e);
             }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.net.NodeAddress;
@@ -35,6 +36,7 @@ public final class NodeBuilder {
     private String listen;
     private ApplicationCatalog applications = ApplicationCatalog.builtIn();
     private Optional<TlsFiles> tls = Optional.empty();
+    private Optional<AccessPolicy> access = Optional.empty();
     private List<String> seeds = List.of();
     private RocksDbMemory memory = RocksDbMemory.lan();
     private Optional<StateStoreFactory> stores = Optional.empty();
@@ -75,6 +77,12 @@ public final class NodeBuilder {
     /** Secures all connections. Without TLS, anyone who reaches the node's port can read and change everything. */
     public NodeBuilder tls(TlsFiles files) {
         this.tls = Optional.of(files);
+        return this;
+    }
+
+    /** Restricts callers to their roles. It needs mutual {@link #tls}; {@link QuorateNode#access} can replace the policy later. */
+    public NodeBuilder access(AccessPolicy policy) {
+        this.access = Optional.of(policy);
         return this;
     }
 
@@ -208,6 +216,7 @@ public final class NodeBuilder {
                 tls,
                 shipping,
                 membership,
-                seeds);
+                seeds,
+                access);
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.NodeModule;
+import java.util.Set;
 
 /** Attaches modules to a node. It is separate from {@link QuorateNode}, whose methods are stable. API: internal. */
 public final class NodeModules {
@@ -14,6 +15,11 @@ public final class NodeModules {
      */
     public static Runnable attach(QuorateNode node, NodeModule module) {
         return node.modules().attach(module);
+    }
+
+    /** Returns the names of all admin operations that a node serves now. */
+    public static Set<String> operations(QuorateNode node) {
+        return node.modules().operations();
     }
 
     /** Returns the connections of an admin, over which a module's client calls the module's operations. */

@@ -29,6 +29,8 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.raft.TlsManagers;
+import io.quorate.statemachine.service.AccessGate;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
 import io.quorate.statemachine.service.ChunkService;
@@ -64,6 +66,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -187,6 +190,8 @@ public final class QuorateNode implements AutoCloseable {
         this.config = config;
         this.own = own;
         this.opening = opening;
+        config.access()
+                .ifPresent(policy -> TlsManagers.requireNodeRole(config.tls().orElseThrow(), policy));
         this.access = new AccessControl(config.node(), config.access());
         this.members = new MembershipWatch(config.address(), config.membership());
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
@@ -201,7 +206,8 @@ public final class QuorateNode implements AutoCloseable {
                 new Self(),
                 config.applications(),
                 new PreloadOperations(config.shipping().archives()),
-                shippers);
+                shippers,
+                access);
         this.modules = new ModuleHost(
                 new Self(),
                 operations,
@@ -290,6 +296,7 @@ public final class QuorateNode implements AutoCloseable {
                         new CertificateWatch(config.node(), files),
                         CertificateWatch.PERIOD_SECONDS,
                         TimeUnit.SECONDS));
+        PeriodicWork.start(background, self + "the audit log's summary", access::flushAudit, 1, TimeUnit.SECONDS);
         takeover.ifPresent(work -> work.start(this::shards));
         keeper.start();
     }
@@ -353,7 +360,16 @@ public final class QuorateNode implements AutoCloseable {
     private GrpcServices.Customizer services(ClusterId cluster, RatisShardHost shards) {
         ServedNode self = new ServedNode(cluster, identity().peer());
         ClientService clients = new ClientService(self, shards, ShardLocator.neighbours(shards), StreamLimits.DEFAULT);
-        return new QuorateServices(clients, standbysOf(shards), new ChunkService(self, chunks), operations);
+        QuorateServices services =
+                new QuorateServices(clients, standbysOf(shards), new ChunkService(self, chunks), operations);
+        return (server, types) -> guard(services.customize(server, types));
+    }
+
+    private NettyServerBuilder guard(NettyServerBuilder server) {
+        return access.isEnforced()
+                ? AccessGate.install(
+                        GrpcWiring.makeCertificateOptional(server, config.tls().orElseThrow()), access)
+                : server;
     }
 
     /** Becomes part of a cluster: durably first, then in this process. A repetition is a no-op. */
@@ -482,7 +498,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private synchronized void serveOperators() throws IOException {
-        waiting = GrpcWiring.serve(config.listen(), config.tls(), new AdminService(operations));
+        waiting = GrpcWiring.serve(config.listen(), config.tls(), new AdminService(operations), this::guard);
     }
 
     @Override

@@ -166,7 +166,7 @@ public final class ShardRestore {
         try {
             ask(member, "preload.begin", arguments);
             if (!readsItself(member, arguments, heard)) {
-                new ArchiveRestore(archive.another(), admin.tls(), heard)
+                new ArchiveRestore(archive.another(), admin.tls(), admin.token(), heard)
                         .send(shard.shard(), List.of(member.address()), until);
             }
             return DescriptorJson.text(ask(member, "preload.seal", arguments), ShardRecord.FIRST_STATE);
@@ -220,7 +220,8 @@ public final class ShardRestore {
         }
         List<String> addresses =
                 ClusterCalls.members(leader).stream().map(Peer::address).toList();
-        Lsn last = new ArchiveRestore(archive, admin.tls(), progress).send(shard.shard(), addresses, until);
+        Lsn last =
+                new ArchiveRestore(archive, admin.tls(), admin.token(), progress).send(shard.shard(), addresses, until);
         return new Restored(
                 last, new Lsn(admin.promoteRestored(shard.shard()).path("lsn").asLong()));
     }

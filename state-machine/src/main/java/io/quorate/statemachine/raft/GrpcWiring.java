@@ -1,11 +1,15 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.net.TokenHeader;
 import io.quorate.statemachine.raft.compat.RatisRoles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -52,14 +56,16 @@ public final class GrpcWiring {
     private GrpcWiring() {}
 
     /** Serves one service alone at an address; for a node that has no Ratis server yet. */
-    public static Server serve(String address, Optional<TlsFiles> tls, BindableService service) throws IOException {
+    public static Server serve(
+            String address, Optional<TlsFiles> tls, BindableService service, UnaryOperator<NettyServerBuilder> guard)
+            throws IOException {
         InetSocketAddress given = listenAddress(address);
         InetSocketAddress socket = new InetSocketAddress(given.getHostString(), given.getPort());
         NettyServerBuilder builder = NettyServerBuilder.forAddress(socket).addService(service);
         if (tls.isPresent()) {
-            builder.sslContext(ofServer(tls.get()));
+            builder.sslContext(ofServer(tls.get(), ClientAuth.REQUIRE));
         }
-        return builder.build().start();
+        return guard.apply(builder).build().start();
     }
 
     /** Splits {@code host:port} without resolving it. {@link NodeAddress} would refuse some names at which a node can listen. */
@@ -69,12 +75,21 @@ public final class GrpcWiring {
                 address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
     }
 
+    /** Lets callers connect without a certificate, for a port that checks each call. A certificate that is shown must still be valid. */
+    public static NettyServerBuilder makeCertificateOptional(NettyServerBuilder server, TlsFiles files) {
+        try {
+            return server.sslContext(ofServer(files, ClientAuth.OPTIONAL));
+        } catch (SSLException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Nothing older than TLS 1.3 is spoken: all that connect are of our time. */
-    private static SslContext ofServer(TlsFiles files) throws SSLException {
+    private static SslContext ofServer(TlsFiles files, ClientAuth certificates) throws SSLException {
         SslContextBuilder context = GrpcSslContexts.configure(SslContextBuilder.forServer(TlsManagers.keys(files)))
                 .protocols(TlsFiles.PROTOCOL);
         if (files.mutual()) {
-            context.trustManager(TlsManagers.trust(files)).clientAuth(ClientAuth.REQUIRE);
+            context.trustManager(TlsManagers.trust(files)).clientAuth(certificates);
         }
         return context.build();
     }
@@ -89,7 +104,8 @@ public final class GrpcWiring {
         tls.ifPresent(files -> GrpcConfigKeys.TLS.setConf(
                 parameters, new GrpcTlsConfig(TlsManagers.keys(files), TlsManagers.trust(files), files.mutual())));
         // Ratis makes one of its own from the files, which takes older versions, too
-        Optional<SslContext> context = tls.isEmpty() ? Optional.empty() : Optional.of(ofServer(tls.get()));
+        Optional<SslContext> context =
+                tls.isEmpty() ? Optional.empty() : Optional.of(ofServer(tls.get(), ClientAuth.REQUIRE));
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             context.ifPresent(builder::sslContext);
             if (types.contains(GrpcServices.Type.SERVER)) {
@@ -102,10 +118,16 @@ public final class GrpcWiring {
 
     /** A channel to a node; the caller closes it. */
     public static ManagedChannel connect(String address, Optional<TlsFiles> tls) {
+        return connect(address, tls, Optional.empty());
+    }
+
+    /** The same for a caller that may have a token. */
+    public static ManagedChannel connect(String address, Optional<TlsFiles> tls, Optional<AccessToken> token) {
         NettyChannelBuilder builder = NodeAddress.parse(address)
                 .channel()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .intercept(DETACHED);
+        TokenHeader.attach(builder, token, tls.isPresent());
         if (tls.isEmpty()) {
             return builder.negotiationType(NegotiationType.PLAINTEXT).build();
         }

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.net.TokenHeader;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,16 +10,19 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 /** Connections to nodes by address, each made when it is first needed. Thread-safe. */
 public final class NodeChannels implements AutoCloseable {
     private final Optional<TlsFiles> tls;
+    private final Optional<AccessToken> token;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    public NodeChannels(Optional<TlsFiles> tls) {
+    public NodeChannels(Optional<TlsFiles> tls, Optional<AccessToken> token) {
+        TokenHeader.requireTls(token, tls.isPresent());
+        this.token = token;
         this.tls = tls;
     }
 
     /** The one to an address; calls on it fail once this is closed. */
     public ManagedChannel to(String address) {
-        ManagedChannel channel = channels.computeIfAbsent(address, target -> GrpcWiring.connect(target, tls));
+        ManagedChannel channel = channels.computeIfAbsent(address, target -> GrpcWiring.connect(target, tls, token));
         if (closed) { // by now: nobody else would end it
             channel.shutdownNow();
         }

@@ -21,4 +21,9 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted, boolean 
         Objects.requireNonNull(privateKey, "privateKey");
         Objects.requireNonNull(trusted, "trusted");
     }
+
+    /** Returns the settings of a client that verifies nodes and shows no certificate, such as one with a token. */
+    public static TlsFiles trusting(Path authorities) {
+        return new TlsFiles(authorities, authorities, authorities, false);
+    }
 }

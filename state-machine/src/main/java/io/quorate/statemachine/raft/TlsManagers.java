@@ -1,5 +1,8 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.access.AccessPolicy;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.tls.Expiry;
 import io.quorate.statemachine.tls.FileKeyManager;
 import io.quorate.statemachine.tls.FileTrustManager;
@@ -30,6 +33,15 @@ public final class TlsManagers {
     /** @throws io.quorate.statemachine.tls.TlsFileException if the trusted certificates have never been usable */
     public static FileTrustManager trust(TlsFiles files) {
         return TRUST.computeIfAbsent(files, given -> new FileTrustManager(given.trusted()));
+    }
+
+    /** @throws IllegalArgumentException unless the policy gives the role node to the certificate in use */
+    public static void requireNodeRole(TlsFiles files, AccessPolicy policy) {
+        Caller self = policy.ofCertificate(keys(files).chain().get(0).getSubjectX500Principal());
+        if (!self.has(AccessRole.NODE)) {
+            throw new IllegalArgumentException(
+                    "the access policy does not give the role node to this node's own certificate, " + self.name());
+        }
     }
 
     /** Returns the expiry of the certificate chain in use. */

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.access.Caller;
+import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,4 +18,10 @@ public interface AdminHandler {
      * @return JSON; fails with {@link AdminException} if the operation is refused or unknown
      */
     CompletableFuture<Bytes> call(String operation, Bytes json, Optional<String> principal);
+
+    /** Carries out one operation on a port that has an access policy. A handler that does not know roles refuses everything. */
+    default CompletableFuture<Bytes> callAs(Caller caller, String operation, Bytes json) {
+        return CompletableFuture.failedFuture(new AdminException(
+                PermissionDeniedException.ERROR, "permission denied: this server does not check roles"));
+    }
 }

@@ -41,7 +41,9 @@ public final class AdminService implements BindableService {
         AdminCall request = AdminCall.decode(message);
         CompletableFuture<Bytes> done;
         try {
-            done = handler.call(request.operation(), request.json(), principal(call));
+            done = CallAccess.of(call)
+                    .map(access -> handler.callAs(access.caller(), request.operation(), request.json()))
+                    .orElseGet(() -> handler.call(request.operation(), request.json(), principal(call)));
         } catch (RuntimeException refused) {
             done = CompletableFuture.failedFuture(refused);
         }

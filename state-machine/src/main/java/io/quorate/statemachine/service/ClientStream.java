@@ -57,7 +57,7 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
         this.call = call;
         this.limits = shards.limits();
         this.results = new ResultRoom(shards);
-        this.handler = new RequestHandler(shards, results, this::answer);
+        this.handler = new RequestHandler(shards, results, CallAccess.of(call), this::answer);
         call.sendHeaders(new Metadata());
         call.request(1);
     }

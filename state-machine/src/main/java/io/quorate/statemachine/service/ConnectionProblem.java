@@ -65,6 +65,9 @@ public record ConnectionProblem(String text, boolean settings) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return new ConnectionProblem(reached ? "no answer in time" : "it cannot be reached in time", false);
         }
+        if (AccessGate.isRefusal(status) && status.getDescription() != null) {
+            return new ConnectionProblem(status.getDescription(), true);
+        }
         String text = words(status);
         String lower = (text + causes(status.getCause())).toLowerCase(Locale.ROOT);
         for (Sign sign : WRONG_SETTINGS) {

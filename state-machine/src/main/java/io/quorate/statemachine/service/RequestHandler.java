@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
@@ -36,17 +37,21 @@ import org.slf4j.LoggerFactory;
 /** Gives the requests of one stream to the shards; every request is answered exactly once. Called by one thread at a time. */
 final class RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
-    private static final int PROTOCOL = Hello.MULTI_MASTER;
+    private static final int PROTOCOL = Hello.ACCESS_CONTROL;
 
     private final ServedShards served;
     private final ResultRoom results;
+    private final Optional<CallAccess> access;
     private final Consumer<Answer> answers;
     /** Why nothing of this stream can be served; empty if it can. */
     private Optional<String> wrongCluster = Optional.empty();
 
     private boolean knowsMultiMaster;
+    /** The reason for a missing role. Older clients get one that they know and do not retry. */
+    private RejectReason denied = RejectReason.INVALID;
 
-    RequestHandler(ServedShards served, ResultRoom results, Consumer<Answer> answers) {
+    RequestHandler(ServedShards served, ResultRoom results, Optional<CallAccess> access, Consumer<Answer> answers) {
+        this.access = access;
         this.served = served;
         this.answers = answers;
         this.results = results;
@@ -102,6 +107,9 @@ final class RequestHandler {
                 .map(wanted -> "node " + identity.self().node() + " belongs to cluster " + identity.cluster()
                         + ", the request is for cluster " + wanted);
         knowsMultiMaster = hello.protocol() >= Hello.MULTI_MASTER;
+        if (hello.protocol() >= Hello.ACCESS_CONTROL) {
+            denied = RejectReason.PERMISSION_DENIED;
+        }
         StreamLimits limits = served.limits();
         ready(
                 0,
@@ -114,7 +122,16 @@ final class RequestHandler {
                         limits.maxMessageBytes()));
     }
 
+    private Optional<String> denial(AccessRole needed, String action, ShardId shard) {
+        return access.isEmpty() ? Optional.empty() : access.get().refusal(needed, action, shard.value());
+    }
+
     private void handleLocate(Locate locate) {
+        Optional<String> denial = denial(AccessRole.READER, "locating shard", locate.shard());
+        if (denial.isPresent()) {
+            refuse(locate.id(), 0, denied, denial.get());
+            return;
+        }
         if (wrongCluster.isPresent()) {
             refuse(locate.id(), 0, RejectReason.WRONG_IDENTITY, wrongCluster.get());
             return;
@@ -150,7 +167,10 @@ final class RequestHandler {
     /** The shard that is meant, or why it cannot be served. */
     private record Target(Optional<HostedShard> shard, RejectReason reason, String message) {}
 
-    private Target find(ShardId id, Optional<UUID> life) {
+    private Target find(ShardId id, Optional<UUID> life, Optional<String> denial) {
+        if (denial.isPresent()) {
+            return new Target(Optional.empty(), denied, denial.get());
+        }
         if (wrongCluster.isPresent()) {
             return new Target(Optional.empty(), RejectReason.WRONG_IDENTITY, wrongCluster.get());
         }
@@ -184,7 +204,8 @@ final class RequestHandler {
     }
 
     private void handleAppends(AppendGroup group) {
-        Target target = find(group.shard(), group.life());
+        AccessRole needed = group.shard().equals(ShardId.METADATA) ? AccessRole.NODE : AccessRole.WRITER;
+        Target target = find(group.shard(), group.life(), denial(needed, "appending to shard", group.shard()));
         boolean room = target.shard().isPresent() && served.takeRoom(bytes(group));
         if (room) {
             HostedShard shard = target.shard().get();
@@ -243,7 +264,8 @@ final class RequestHandler {
     }
 
     private void handleQueries(QueryGroup group) {
-        Target target = find(group.shard(), group.life());
+        AccessRole needed = group.shard().equals(ShardId.METADATA) ? AccessRole.OPERATOR : AccessRole.READER;
+        Target target = find(group.shard(), group.life(), denial(needed, "reading shard", group.shard()));
         Duration timeout = Duration.ofMillis(group.timeoutMillis());
         long id = group.firstId();
         for (Bytes query : group.queries()) {

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.ship;
 
+import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
@@ -33,6 +35,7 @@ public final class ArchiveRestore {
 
     private final Archive archive;
     private final Optional<TlsFiles> tls;
+    private final Optional<AccessToken> token;
     private final Progress progress;
 
     /** Hears how far a restore is. */
@@ -78,6 +81,12 @@ public final class ArchiveRestore {
 
     /** For one archive. */
     public ArchiveRestore(Archive archive, Optional<TlsFiles> tls, Progress progress) {
+        this(archive, tls, Optional.empty(), progress);
+    }
+
+    /** The same for a caller that may have a token. */
+    public ArchiveRestore(Archive archive, Optional<TlsFiles> tls, Optional<AccessToken> token, Progress progress) {
+        this.token = token;
         this.archive = archive;
         this.tls = tls;
         this.progress = progress;
@@ -91,7 +100,7 @@ public final class ArchiveRestore {
      * @throws IOException if the archive cannot be read, or the standby does not take it
      */
     public Lsn send(ShardId standby, List<String> addresses, Until until) throws IOException {
-        return send(standby, addresses, address -> new GrpcStandbyLink(address, tls), until);
+        return send(standby, addresses, address -> new GrpcStandbyLink(address, tls, token), until);
     }
 
     /** The same to a preload in this process. */
@@ -117,7 +126,8 @@ public final class ArchiveRestore {
                     throw e;
                 }
             } catch (StandbyLostException e) {
-                if (e instanceof StandbyRefusedException refused && isFinal(refused.answer())) {
+                if (e.getCause() instanceof PermissionDeniedException
+                        || e instanceof StandbyRefusedException refused && isFinal(refused.answer())) {
                     throw notTaken(standby, e);
                 }
                 failure = e;

@@ -1,7 +1,10 @@
 package io.quorate.statemachine.ship;
 
+import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AccessGate;
 import io.quorate.statemachine.service.ConnectionProblem;
 import io.quorate.statemachine.service.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
@@ -30,9 +33,9 @@ final class GrpcStandbyLink extends ClientCall.Listener<WireMessage> implements 
     private Optional<StandbyLostException> lost = Optional.empty();
     private boolean reached;
 
-    GrpcStandbyLink(String address, Optional<TlsFiles> tls) {
+    GrpcStandbyLink(String address, Optional<TlsFiles> tls, Optional<AccessToken> token) {
         this.address = address;
-        this.channel = GrpcWiring.connect(address, tls);
+        this.channel = GrpcWiring.connect(address, tls, token);
         this.call = channel.newCall(QuorateMethods.SHIP, CallOptions.DEFAULT);
         call.start(this, new Metadata());
         call.request(1);
@@ -80,8 +83,12 @@ final class GrpcStandbyLink extends ClientCall.Listener<WireMessage> implements 
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        lose(new StandbyLostException("node at " + address + ": "
-                + ConnectionProblem.of(status, reached).text()));
+        String why = "node at " + address + ": "
+                + ConnectionProblem.of(status, reached).text();
+        lose(
+                AccessGate.isRefusal(status)
+                        ? new StandbyLostException(why, new PermissionDeniedException(why))
+                        : new StandbyLostException(why));
     }
 
     private void lose(StandbyLostException why) {

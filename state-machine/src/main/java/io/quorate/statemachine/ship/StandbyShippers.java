@@ -53,7 +53,8 @@ public final class StandbyShippers implements AutoCloseable {
                     throw new StandbyLostException(
                             "to reach a standby over HTTP, the node's configuration needs a 'shippingKey'");
                 });
-        this.connect = address -> ShipTarget.isHttp(address) ? http.apply(address) : new GrpcStandbyLink(address, tls);
+        this.connect = address ->
+                ShipTarget.isHttp(address) ? http.apply(address) : new GrpcStandbyLink(address, tls, Optional.empty());
         this.random = random;
     }
 

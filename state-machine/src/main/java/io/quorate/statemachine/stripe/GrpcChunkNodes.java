@@ -54,9 +54,14 @@ public final class GrpcChunkNodes implements ChunkNodes, AutoCloseable {
      * @param hosts all nodes that may hold chunks, now
      */
     public GrpcChunkNodes(Supplier<ClusterId> cluster, Supplier<Map<NodeId, ChunkHost>> hosts, Optional<TlsFiles> tls) {
+        this(cluster, hosts, new NodeChannels(tls, Optional.empty()));
+    }
+
+    /** The same over given channels, which this instance closes. */
+    public GrpcChunkNodes(Supplier<ClusterId> cluster, Supplier<Map<NodeId, ChunkHost>> hosts, NodeChannels channels) {
         this.cluster = cluster;
         this.hosts = hosts;
-        this.channels = new NodeChannels(tls);
+        this.channels = channels;
     }
 
     @Override

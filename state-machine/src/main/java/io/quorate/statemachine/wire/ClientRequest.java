@@ -26,6 +26,9 @@ public sealed interface ClientRequest {
         /** The first version that knows multi-master shards. Its new frames are sent only about such shards. */
         public static final int MULTI_MASTER = 2;
 
+        /** The first version that knows the reject reason {@code PERMISSION_DENIED}. */
+        public static final int ACCESS_CONTROL = 3;
+
         public Hello {
             if (protocol < 1 || protocol > 0xffff) {
                 throw new IllegalArgumentException("protocol " + protocol + " is not within 1 to 65535");

@@ -37,7 +37,9 @@ public enum RejectReason {
     /** More of the shard's log waits for its archive than that allows: appends are refused until it has caught up. */
     ARCHIVE_BEHIND(17, true),
     /** What was shipped comes from a leader of an earlier epoch than one that the standby knows of. */
-    STALE_EPOCH(18, false);
+    STALE_EPOCH(18, false),
+    /** The caller lacks the role that the request needs. */
+    PERMISSION_DENIED(19, false);
 
     private final int code;
     private final boolean retryable;

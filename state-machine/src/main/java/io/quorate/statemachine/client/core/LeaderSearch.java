@@ -30,6 +30,7 @@ final class LeaderSearch {
         SERVES,
         SERVES_NOT,
         WRONG_CLUSTER,
+        DENIED,
         UNREACHABLE
     }
 
@@ -123,6 +124,11 @@ final class LeaderSearch {
         if (!asking && !closed) {
             asking = true;
             pick.restart();
+            for (Node node : nodes.values()) {
+                if (node.standing == Standing.DENIED) {
+                    node.standing = Standing.UNKNOWN; // Its policy may have changed.
+                }
+            }
             askingSinceNanos = now;
             askAtNanos = rounds == 0 ? now : now + waitNanos(rounds - 1);
         }
@@ -263,8 +269,11 @@ final class LeaderSearch {
     void refused(String address, Rejected refusal) {
         Node node = node(address);
         node.asked = false;
-        boolean wrongCluster = refusal.reason() == RejectReason.WRONG_IDENTITY;
-        node.standing = wrongCluster ? Standing.WRONG_CLUSTER : Standing.UNREACHABLE;
+        node.standing = switch (refusal.reason()) {
+            case WRONG_IDENTITY -> Standing.WRONG_CLUSTER;
+            case PERMISSION_DENIED -> Standing.DENIED;
+            default -> Standing.UNREACHABLE;
+        };
         node.message = refusal.message();
     }
 
@@ -301,7 +310,9 @@ final class LeaderSearch {
             return "";
         }
         List<String> unreachable = nodes.values().stream()
-                .filter(node -> node.standing == Standing.UNREACHABLE || node.standing == Standing.WRONG_CLUSTER)
+                .filter(node -> node.standing == Standing.UNREACHABLE
+                        || node.standing == Standing.WRONG_CLUSTER
+                        || node.standing == Standing.DENIED)
                 .filter(node -> !node.message.isEmpty())
                 .map(node -> node.message)
                 .toList();
@@ -318,6 +329,27 @@ final class LeaderSearch {
                         : ". Are these the addresses of the nodes, do the nodes run, and do TLS settings agree?");
     }
 
+    /** Returns a node's refusal of this client, once no other node may still serve it. */
+    private Optional<Rejected> denial() {
+        Optional<Rejected> denial = Optional.empty();
+        for (Node node : nodes.values()) {
+            if (node.standing == Standing.UNKNOWN || node.standing == Standing.SERVES) {
+                return Optional.empty();
+            }
+            if (node.standing == Standing.DENIED) {
+                denial = Optional.of(new Rejected(RejectReason.PERMISSION_DENIED, node.message));
+            }
+        }
+        return denial;
+    }
+
+    /** Stops asking nodes that refuse this client, until the next request. */
+    void stopIfDenied() {
+        if (asking && denial().isPresent()) {
+            asking = false;
+        }
+    }
+
     /**
      * Why the search cannot succeed: every node answered, and none serves the shard. Empty while there is hope; a shard that is
      * just being created or opened is waited for a moment.
@@ -325,6 +357,10 @@ final class LeaderSearch {
     Optional<Rejected> hopeless(String shard, long now, long patienceNanos) {
         if (leader.isPresent() || !asking) {
             return Optional.empty();
+        }
+        Optional<Rejected> denial = denial();
+        if (denial.isPresent()) {
+            return denial;
         }
         boolean patient = now - askingSinceNanos < patienceNanos;
         Optional<Rejected> verdict = Optional.of(

@@ -103,14 +103,12 @@ public final class ShardCore {
         } else if (event instanceof QueriesAnswered answered) {
             reader.answered(answered, now);
         } else if (event instanceof Tick) {
-            writer.tick(now);
-            reader.tick(now);
+            tick(now);
         } else if (event instanceof Located located) {
             located(located, now);
         } else if (event instanceof LocateRefused refused) {
             search.refused(refused.address(), refused.refusal());
-            writer.tick(now);
-            reader.tick(now);
+            tick(now);
         } else if (event instanceof Lost lost) {
             connecting.remove(lost.address());
             search.lost(lost.address(), lost.cause(), now);
@@ -125,6 +123,12 @@ public final class ShardCore {
         }
     }
 
+    private void tick(long now) {
+        writer.tick(now);
+        reader.tick(now);
+        search.stopIfDenied();
+    }
+
     private void located(Located located, long now) {
         boolean changed = search.located(located.address(), located.location(), now);
         search.life().ifPresent(writer::livesIn);
@@ -132,8 +136,7 @@ public final class ShardCore {
             writer.leaderChanged(located.address());
             reader.replicasChanged(now);
         } else {
-            writer.tick(now);
-            reader.tick(now);
+            tick(now);
         }
     }
 

@@ -192,7 +192,7 @@ final class WriterCore {
             case DEADLINE -> {
                 // The node's clock for it ran out; ours decides.
             }
-            case TOO_LARGE, WRONG_IDENTITY, INVALID, ALREADY_ACKNOWLEDGED, STANDBY -> {
+            case TOO_LARGE, WRONG_IDENTITY, INVALID, ALREADY_ACKNOWLEDGED, STANDBY, PERMISSION_DENIED -> {
                 finish(append, rejected);
                 return;
             }

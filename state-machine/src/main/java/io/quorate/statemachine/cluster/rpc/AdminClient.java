@@ -4,8 +4,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AccessGate;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.ConnectionProblem;
 import io.quorate.statemachine.service.QuorateMethods;
@@ -38,7 +41,11 @@ public final class AdminClient implements AutoCloseable {
     private final NodeChannels channels;
 
     public AdminClient(Optional<TlsFiles> tls) {
-        this.channels = new NodeChannels(tls);
+        this(tls, Optional.empty());
+    }
+
+    public AdminClient(Optional<TlsFiles> tls, Optional<AccessToken> token) {
+        this.channels = new NodeChannels(tls, token);
     }
 
     /**
@@ -57,6 +64,12 @@ public final class AdminClient implements AutoCloseable {
         try {
             answer = ClientCalls.blockingUnaryCall(channels.to(address), QuorateMethods.ADMIN, options, request);
         } catch (StatusRuntimeException e) {
+            if (AccessGate.isRefusal(e.getStatus())) {
+                throw new AdminException(
+                        PermissionDeniedException.ERROR,
+                        "node at " + address + ": " + e.getStatus().getDescription(),
+                        e);
+            }
             channels.reconnect(address);
             ConnectionProblem problem = ConnectionProblem.of(e.getStatus(), watch.sent);
             String error = problem.settings() ? WRONG_SETTINGS : watch.sent ? NO_ANSWER : UNREACHABLE;

@@ -91,7 +91,13 @@ public final class ClusterCalls implements AutoCloseable {
     /** @param reach for how long it is tried again where no node at all answers */
     public ClusterCalls(
             List<String> seeds, Optional<TlsFiles> tls, Duration patience, Duration reach, Consumer<String> progress) {
-        this.client = new AdminClient(tls);
+        this(new AdminClient(tls), seeds, patience, reach, progress);
+    }
+
+    /** The same over a given client, which this instance closes. */
+    public ClusterCalls(
+            AdminClient client, List<String> seeds, Duration patience, Duration reach, Consumer<String> progress) {
+        this.client = client;
         this.seeds = seeds;
         this.patience = patience;
         this.reachedBy = System.nanoTime() + reach.toNanos();
@@ -186,6 +192,7 @@ public final class ClusterCalls implements AutoCloseable {
         NodeWalk walk = walk();
         BiFunction<String, JsonNode, Optional<JsonNode>> nobody = (address, status) -> Optional.empty();
         walk.find(starts(), nobody);
+        walk.requirePermission();
         Optional<JsonNode> nodes = listed(walk, "nodes");
         nodes.ifPresent(list -> walk.find(addresses(list), nobody));
         Optional<JsonNode> shards = nodes.isPresent() ? listed(walk, "shards") : Optional.empty();
@@ -330,6 +337,7 @@ public final class ClusterCalls implements AutoCloseable {
 
     /** Refuses where it is certain, or all that can be said, that the seeds are parts of no cluster. */
     private void requireCluster(NodeWalk walk) {
+        walk.requirePermission();
         if (clusterOf(walk).isPresent()) {
             return;
         }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.service.AdminException;
@@ -53,6 +54,15 @@ final class NodeWalk {
     /** Those that have been asked in vain, by address. */
     Map<String, AdminException> silent() {
         return Collections.unmodifiableMap(silent);
+    }
+
+    /** Throws a node's refusal of the caller, unless another node has accepted the caller. */
+    void requirePermission() {
+        for (AdminException failure : silent.values()) {
+            if (statuses.isEmpty() && failure.error().equals(PermissionDeniedException.ERROR)) {
+                throw failure;
+            }
+        }
     }
 
     /** All that have been asked, by address: what they say, or their {@code address} and the {@code error}. */

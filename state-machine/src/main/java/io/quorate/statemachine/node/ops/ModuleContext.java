@@ -47,11 +47,14 @@ public interface ModuleContext {
 
     /**
      * Serves an admin operation that changes nothing. The handler may block, and refuses with an {@link AdminException}. Calls that name
-     * another cluster do not reach it.
+     * another cluster do not reach it, nor do those of callers below the role operator.
      *
      * @throws IllegalStateException if the node serves an operation of this name
      */
     void serveRead(String operation, UnaryOperator<JsonNode> handler);
+
+    /** As {@link #serveRead}, but the role reader is enough. */
+    void serveToReaders(String operation, UnaryOperator<JsonNode> handler);
 
     /** As {@link #serveRead}, but each call is written to the audit log. */
     void serveChange(String operation, UnaryOperator<JsonNode> handler);

@@ -8,6 +8,7 @@ import io.quorate.wal.membership.MembershipService;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -55,6 +56,11 @@ public final class ModuleHost {
                 log.error("[{}] a module cannot start", node.identity().node(), e);
             }
         }
+    }
+
+    /** Returns the names of the admin operations of the node and its modules. */
+    public Set<String> operations() {
+        return operations.names();
     }
 
     /** Stops the modules permanently. */
@@ -141,6 +147,12 @@ public final class ModuleHost {
         @Override
         public void serveRead(String operation, UnaryOperator<JsonNode> handler) {
             add(() -> operations.add(operation, handler, false));
+        }
+
+        @Override
+        public void serveToReaders(String operation, UnaryOperator<JsonNode> handler) {
+            serveRead(operation, handler);
+            add(() -> operations.roles().openToReaders(operation));
         }
 
         @Override

@@ -6,6 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.Caller;
+import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.cluster.controller.ClusterOperations;
 import io.quorate.statemachine.cluster.controller.NodeRegistry;
 import io.quorate.statemachine.cluster.controller.RosterOperations;
@@ -67,7 +71,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeOperations implements AdminHandler {
     private static final Logger log = LoggerFactory.getLogger(NodeOperations.class);
-    private static final Logger audit = LoggerFactory.getLogger("io.quorate.audit");
     private static final ObjectMapper JSON = new ObjectMapper();
     /** What a control character, or one that some viewers take for a line's end, cannot leave as it is. */
     private static final ObjectWriter ON_ONE_LINE = JSON.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
@@ -76,6 +79,8 @@ public final class NodeOperations implements AdminHandler {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     private final LocalNode node;
+    private final AccessControl access;
+    private final OperationRoles roles;
     private final OpenFailures unopened = new OpenFailures(System::nanoTime);
     private final ApplicationCatalog applications;
     private final Map<String, Function<JsonNode, JsonNode>> reads = new ConcurrentHashMap<>();
@@ -83,8 +88,14 @@ public final class NodeOperations implements AdminHandler {
     private final Map<String, Supplier<JsonNode>> statusFields = new ConcurrentHashMap<>();
 
     public NodeOperations(
-            LocalNode node, ApplicationCatalog applications, PreloadOperations preloads, StandbyShippers shippers) {
+            LocalNode node,
+            ApplicationCatalog applications,
+            PreloadOperations preloads,
+            StandbyShippers shippers,
+            AccessControl access) {
         this.node = node;
+        this.access = access;
+        this.roles = new OperationRoles(node);
         this.applications = applications;
         reads.put("hello", arguments -> hello());
         reads.put("status", this::status);
@@ -172,6 +183,16 @@ public final class NodeOperations implements AdminHandler {
         return () -> table.remove(operation);
     }
 
+    OperationRoles roles() {
+        return roles;
+    }
+
+    Set<String> names() {
+        Set<String> names = new TreeSet<>(reads.keySet());
+        names.addAll(changes.keySet());
+        return names;
+    }
+
     /** Adds a module's field to the status, and returns what removes it. */
     Runnable addToStatus(String field, Supplier<JsonNode> value) {
         statusFields.put(field, value);
@@ -180,6 +201,12 @@ public final class NodeOperations implements AdminHandler {
 
     @Override
     public CompletableFuture<Bytes> call(String operation, Bytes json, Optional<String> principal) {
+        Optional<AccessRole> role = access.isEnforced() ? Optional.empty() : Optional.of(AccessRole.NODE);
+        return callAs(new Caller(principal.orElse("anonymous"), principal.isPresent(), role), operation, json);
+    }
+
+    @Override
+    public CompletableFuture<Bytes> callAs(Caller caller, String operation, Bytes json) {
         Function<JsonNode, JsonNode> change = changes.get(operation);
         Function<JsonNode, JsonNode> run = change != null ? change : reads.get(operation);
         if (run == null) {
@@ -188,18 +215,24 @@ public final class NodeOperations implements AdminHandler {
         }
         try {
             JsonNode arguments = JSON.readTree(json.utf8());
+            boolean operator = caller.has(AccessRole.OPERATOR);
+            if (!operator) {
+                access.require(caller, roles.needed(operation, arguments), "'" + operation + "'");
+            }
             if (!AdminProtocol.FOR_ANY_CLUSTER.contains(operation)) {
                 AdminBinding.clusterIn(arguments).ifPresent(this::checkCluster);
             }
             AdminRecipient.check(arguments, node.identity().node(), node.address());
-            if (change != null) {
-                String caller = principal.orElse("anonymous");
-                audit.info("[{}] {} {} by {}", node.identity().node(), operation, audited(arguments), caller);
+            if (change != null && operator) { // A writer only confirms slots, and could flood the log with that.
+                access.audit(caller, operation + " " + audited(arguments));
             }
             return CompletableFuture.completedFuture(
                     Bytes.utf8(run.apply(arguments).toString()));
         } catch (JsonProcessingException e) {
             return CompletableFuture.failedFuture(new AdminException("INVALID", "arguments are no JSON", e));
+        } catch (PermissionDeniedException e) {
+            return CompletableFuture.failedFuture(
+                    new AdminException(PermissionDeniedException.ERROR, e.getMessage(), e));
         } catch (AdminException e) {
             return CompletableFuture.failedFuture(e);
         } catch (UncheckedIOException | DataDirectoryException | StateStoreException | LinkageError e) {

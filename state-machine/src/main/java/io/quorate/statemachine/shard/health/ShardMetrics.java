@@ -53,6 +53,9 @@ public final class ShardMetrics {
         this.standby = timer("standby.answer");
         this.promotions = registry.counter(name("standby.promotions"));
         for (RejectReason reason : RejectReason.values()) {
+            if (reason == RejectReason.PERMISSION_DENIED) {
+                continue; // Such a request never reaches a shard.
+            }
             String label = reason.name().toLowerCase(Locale.ROOT);
             rejects.put(
                     reason,

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.identity.NodeDirectory;
@@ -49,7 +50,8 @@ class NodeOperationsTest {
                 new Waiting(),
                 ApplicationCatalog.of(List.of(KvApplication::new)),
                 new PreloadOperations(ShippingConfig.NONE.archives()),
-                new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new SecureRandom()));
+                new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new SecureRandom()),
+                new AccessControl(new NodeId("n1"), Optional.empty()));
         lines.start();
         audit.setLevel(Level.INFO);
         audit.addAppender(lines);

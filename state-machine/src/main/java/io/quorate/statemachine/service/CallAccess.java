@@ -1,0 +1,62 @@
+package io.quorate.statemachine.service;
+
+import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.access.AccessPolicy;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.Caller;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import org.apache.ratis.thirdparty.io.grpc.Attributes;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+
+/**
+ * The caller of a connection or a call. It is identified once, and again only when the policy has been replaced, so that a check
+ * compares just a reference and a role. Thread-safe.
+ */
+final class CallAccess {
+    /** Set on every call that has passed an {@link AccessGate}. */
+    static final Attributes.Key<CallAccess> KEY = Attributes.Key.create("quorate-caller");
+
+    private record Decision(AccessPolicy policy, Caller caller) {}
+
+    private final AccessControl control;
+    private final Optional<X509Certificate> certificate;
+    private final Optional<String> authorization;
+    private volatile Decision decision;
+
+    CallAccess(AccessControl control, Optional<X509Certificate> certificate, Optional<String> authorization) {
+        this.control = control;
+        this.certificate = certificate;
+        this.authorization = authorization;
+        this.decision = decide();
+    }
+
+    /** Returns empty on a port without a policy. */
+    static Optional<CallAccess> of(ServerCall<?, ?> call) {
+        return Optional.ofNullable(call.getAttributes().get(KEY));
+    }
+
+    CallAccess withAuthorization(String header) {
+        return new CallAccess(control, certificate, Optional.of(header));
+    }
+
+    /** The policy is read first, so a concurrent replacement leaves a decision that is seen to be stale. */
+    private Decision decide() {
+        return new Decision(control.policy().orElseThrow(), control.identify(certificate, authorization));
+    }
+
+    Caller caller() {
+        Decision current = decision;
+        if (current.policy() != control.policy().orElseThrow()) {
+            current = decide();
+            decision = current;
+        }
+        return current.caller();
+    }
+
+    /** Returns the refusal, which has been audited, if the caller lacks the role. The two texts are joined only then. */
+    Optional<String> refusal(AccessRole needed, String action, String target) {
+        Caller caller = caller();
+        return caller.has(needed) ? Optional.empty() : Optional.of(control.deny(caller, needed, action + " " + target));
+    }
+}
