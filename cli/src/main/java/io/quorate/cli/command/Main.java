@@ -28,8 +28,9 @@ public final class Main {
     }
 
     private static int run(String[] decoded) {
-        CommandLine root =
-                commandLine(StandardOutput.ofProcess(), new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+        CommandLine root = commandLineFor(decoded)
+                .setOut(StandardOutput.ofProcess())
+                .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
         String[] args;
         try {
             args = ProcessArguments.asUtf8(decoded);
@@ -42,12 +43,18 @@ public final class Main {
 
     /** The whole command tree, writing to this process' standard output and error. */
     public static CommandLine commandLine() {
+        return commandLineFor();
+    }
+
+    /** The part of the tree that these arguments need, which is much faster to build. */
+    public static CommandLine commandLineFor(String... arguments) {
         CommandLine root = new CommandLine(new QuorateCommand()) {
             @Override
             public int execute(String... args) {
                 return super.execute(LeadingOptions.behindTheirCommand(this, args));
             }
         };
+        QuorateCommand.subcommandsFor(arguments).forEach(root::addSubcommand);
         Converters.register(root);
         ErrorReport errors = new ErrorReport();
         root.setParameterExceptionHandler(errors);

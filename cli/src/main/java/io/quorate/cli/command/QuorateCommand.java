@@ -25,6 +25,7 @@ import io.quorate.cli.command.recovery.RestoreCommand;
 import io.quorate.cli.command.recovery.StandbyCommand;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.wal.WalCommand;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** The root: teaches, and has no action of its own. */
@@ -48,8 +49,10 @@ import picocli.CommandLine.Command;
             "",
             "Every command explains itself: quorate COMMAND --help. Its options may stand before it, too. With --json it prints one JSON "
                     + "object, for an error, too."
-        },
-        subcommands = {
+        })
+final class QuorateCommand extends CommandGroup {
+    /** In the order of the help. They are not in the annotation, because picocli would then build them all at every start. */
+    private static final List<Class<?>> SUBCOMMANDS = List.of(
             NodeCommand.class,
             InitCommand.class,
             StatusCommand.class,
@@ -75,6 +78,17 @@ import picocli.CommandLine.Command;
             WalCommand.class,
             DemoCommand.class,
             BenchCommand.class,
-            CompletionCommand.class
-        })
-final class QuorateCommand extends CommandGroup {}
+            CompletionCommand.class);
+
+    /** Returns the command that the first argument names, or all commands if it names none or the completion, which lists them. */
+    static List<Class<?>> subcommandsFor(String... args) {
+        for (Class<?> command : SUBCOMMANDS) {
+            if (args.length > 0
+                    && command != CompletionCommand.class
+                    && command.getAnnotation(Command.class).name().equals(args[0])) {
+                return List.of(command);
+            }
+        }
+        return SUBCOMMANDS;
+    }
+}

@@ -9,7 +9,7 @@ import picocli.CommandLine;
 /** What a command printed and how it ended, run within the test's JVM. */
 record CommandRun(int status, String out, String err) {
     static CommandRun of(String... args) {
-        return in(Main.commandLine(), args);
+        return in(Main.commandLineFor(args), args);
     }
 
     static CommandRun in(CommandLine tree, String... args) {
