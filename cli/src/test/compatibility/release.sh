@@ -31,5 +31,8 @@ else
 fi
 
 set -- "$tree"/cli/target/quorate-cli-*.jar
+for jar; do
+    case $jar in *-sources.jar | *-javadoc.jar) ;; *) set -- "$jar" ;; esac
+done
 [ -f "$1" ] || die "$tree has no cli/target/quorate-cli-*.jar: run 'mvn -DskipTests package' there"
 echo "$1"

@@ -43,6 +43,9 @@ class LauncherTest {
         root = Files.createDirectories(temp.resolve("a source tree"));
         Files.copy(Path.of("..", "quorate"), root.resolve("quorate"));
         executable(root.resolve("quorate"));
+        Path shared = Path.of("cli/src/dist/libexec/jvm.sh");
+        Files.createDirectories(root.resolve(shared).getParent());
+        Files.copy(Path.of("..").resolve(shared), root.resolve(shared));
         Files.createDirectories(root.resolve("cli/src/main/java"));
         Files.writeString(root.resolve("pom.xml"), "<project/>");
         Files.writeString(root.resolve("cli/pom.xml"), "<project/>");
@@ -56,6 +59,7 @@ class LauncherTest {
                 cp '%2$s' '%1$s/cli/target/quorate-cli-1.0.jar'
                 cp '%2$s' '%1$s/cli/target/lib/quorate-wal-1.0.jar'
                 cp '%2$s' '%1$s/cli/target/lib/other-1.0.jar'
+                touch '%1$s/cli/target/quorate-cli-1.0-sources.jar'
                 echo run >> '%3$s'
                 """.formatted(root, temp.resolve("built.jar"), temp.resolve("runs")));
         executable(maven);

@@ -38,6 +38,10 @@ final class DeclaredInterface {
             snapshot.add("exit " + code.status() + ": " + code.label());
         }
         addVariables(snapshot, Files.readString(launcher), "the launcher");
+        Path sourced = launcher.resolveSibling("cli/src/dist/libexec/jvm.sh");
+        if (Files.exists(sourced)) {
+            addVariables(snapshot, Files.readString(sourced), "the launcher");
+        }
         addKeys(snapshot, "node", NODE_FILE, "node --check --config", directory);
         addKeys(snapshot, "topology", TOPOLOGY_FILE, "topology validate", directory);
         for (String preset : List.of("lan", "many-shards")) {

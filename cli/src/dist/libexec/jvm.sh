@@ -1,0 +1,95 @@
+# shellcheck shell=sh
+# Finds Java and starts Quorate in it. Both ./quorate of the source tree and the scripts of the distribution source this file, after
+# they have set $root to their top directory. An "installation" is a directory with quorate.jar, lib/ and perhaps quorate.jsa.
+
+# The JVM reads arguments and file names in the locale's character set. Cron, systemd and containers often have no locale, or name
+# one that is not installed, which "locale" warns of.
+if [ "$(locale charmap 2>&1)" != UTF-8 ] && [ "$(uname)" != Darwin ]; then
+    LC_ALL=C.UTF-8
+    export LC_ALL
+fi
+
+die() {
+    status=$1
+    shift
+    printf 'quorate: %s\n' "$*" >&2
+    exit "$status"
+}
+
+# Sets $java, its $home, and its $major version.
+find_java() {
+    if [ -n "${JAVA_HOME:-}" ]; then
+        java=$JAVA_HOME/bin/java
+        [ -x "$java" ] || die 2 "JAVA_HOME is $JAVA_HOME, which has no bin/java: point it at Java 17 or newer"
+    else
+        java=$(command -v java) || die 2 "no java on the PATH and no JAVA_HOME: install Java 17 or newer"
+    fi
+    # A JDK says its version in a file, which is faster to read than to start it.
+    home=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$java")")")}
+    version=
+    if [ -r "$home/release" ]; then
+        version=$(sed -n 's/^JAVA_VERSION="\([^"]*\)".*/\1/p' "$home/release")
+    fi
+    if [ -z "$version" ]; then
+        version=$("$java" -version 2>&1 | sed -n 's/.* version "\([^"]*\)".*/\1/p')
+    fi
+    major=${version#1.}
+    major=${major%%[!0-9]*}
+    [ -n "$major" ] || die 2 "$java does not tell its version: Java 17 or newer is needed"
+    [ "$major" -ge 17 ] || die 2 "$java is Java $version: 17 or newer is needed, set JAVA_HOME to one"
+}
+
+# Runs a small cluster from the installation $1, and writes the classes that it loads to quorate.jsa (class data sharing).
+# After a minute, the cluster prints its threads and is killed. The file is replaced by a rename, because running nodes have it mapped.
+archive_classes() {
+    scratch=$1/rehearsal
+    rm -rf "$scratch"
+    mkdir "$scratch" || return
+    "$java" -XX:ArchiveClassesAtExit="$scratch/quorate.jsa" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xlog:disable \
+        -cp "$1/quorate.jar" io.quorate.cli.rehearsal.Rehearsal "$scratch/nodes" </dev/null &
+    rehearsal=$!
+    (
+        seconds=0
+        while [ $((seconds += 1)) -le 60 ]; do
+            sleep 1
+            kill -0 $rehearsal 2>/dev/null || exit 0
+        done
+        echo 'not done within a minute'
+        kill -QUIT $rehearsal
+        sleep 1
+        kill -9 $rehearsal
+    ) &
+    wait $rehearsal && mv -f "$scratch/quorate.jsa" "$1/quorate.jsa" && status=0 || status=$?
+    rehearsal=
+    rm -rf "$scratch"
+    return "$status"
+}
+
+# Replaces this shell with the command of the installation $1. The other arguments are the user's.
+launch() {
+    installation=$1
+    shift
+    command=
+    for word; do
+        case $word in
+            -*) ;;
+            *) command=$word && break ;;
+        esac
+    done
+    set -- -jar "$installation/quorate.jar" "$@"
+    # Short commands start fastest with the quick compiler only; long-running ones need both compilers.
+    case $command in
+        node | bench) ;;
+        *) set -- -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@" ;;
+    esac
+    # The JVM ignores a class archive that another JVM made, and would say so at each command.
+    if [ -s "$installation/quorate.jsa" ]; then
+        set -- -XX:SharedArchiveFile="$installation/quorate.jsa" -Xshare:auto \
+            -Xlog:disable -Xlog:all=error:stderr '-Xlog:cds*=off:stderr' "$@"
+    fi
+    # Without these options, Java 24 and newer warn about Ratis' network library at each start.
+    [ "$major" -lt 24 ] || set -- --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow "$@"
+    export QUORATE_HOME="${root:?}"
+    # shellcheck disable=SC2086 # several options are meant to be split
+    exec "$java" ${QUORATE_JAVA_OPTS:-} "$@"
+}
