@@ -64,7 +64,8 @@ final class DemoCommand implements Callable<Integer> {
             names = "--input",
             paramLabel = "FILE",
             description =
-                    "What to feed, a line an entry. Default: 100,000 lines of the project's sources and documents.")
+                    "What to feed, a line an entry. Default: 100,000 lines of the project's sources and documents,"
+                            + " or the manual where there are no sources.")
     private Path input;
 
     @Mixin
@@ -130,10 +131,10 @@ final class DemoCommand implements Callable<Integer> {
     /** @param home what the script that starts us says where it lies; null if something else started us */
     static Path projectRoot(String home) {
         if (home == null || !Files.isDirectory(Path.of(home))) {
-            throw new CommandFailure(
-                    ExitCode.USAGE, "not started by ./quorate from its sources: name a file with --input");
+            throw new CommandFailure(ExitCode.USAGE, "not started by the quorate script: name a file with --input");
         }
-        return Path.of(home);
+        // The distribution has the manual but no sources, and may have nodes' data beside it.
+        return Files.exists(Path.of(home, "quorate.jar")) ? Path.of(home, "docs") : Path.of(home);
     }
 
     private static String text(DemoReport report) {
