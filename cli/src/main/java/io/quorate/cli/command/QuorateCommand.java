@@ -45,6 +45,7 @@ import picocli.CommandLine.Command;
         footerHeading = "%nExamples:%n",
         footer = {
             "  quorate demo",
+            "  quorate dev",
             "  quorate status",
             "",
             "Every command explains itself: quorate COMMAND --help. Its options may stand before it, too. With --json it prints one JSON "
@@ -76,6 +77,7 @@ final class QuorateCommand extends CommandGroup {
             RecoverCommand.class,
             RaidCommand.class,
             WalCommand.class,
+            DevCommand.class,
             DemoCommand.class,
             BenchCommand.class,
             CompletionCommand.class);

@@ -94,12 +94,17 @@ public final class NodeProcesses implements AutoCloseable {
 
     /** Starts a node; {@link #awaitListening} waits for it. */
     public ChildProcess launch(int node) throws IOException {
+        return launch(node, "");
+    }
+
+    /** The same, with further lines in this node's configuration file. */
+    public ChildProcess launch(int node, String ownSettings) throws IOException {
         Path directory = processes.directory();
         Path file = directory.resolve(name(node) + ".yaml");
         Files.writeString(
                 file,
                 "node: " + name(node) + "\nlisten: " + address(node) + "\ndataDirectory: "
-                        + dataDirectory(node).getFileName() + "\n" + settings);
+                        + dataDirectory(node).getFileName() + "\n" + settings + ownSettings);
         return processes.start(tuning.apply(new JavaProcessSpec(
                 name(node),
                 MAIN,

@@ -32,6 +32,7 @@ class CommandAnswersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     /** Commands that start processes of their own; their errors are tried in {@link CommandTreeTest}. */
     private static final Set<String> OWN_PROCESSES = Set.of(
+            "quorate dev",
             "quorate demo raid",
             "quorate demo failover",
             "quorate bench append",

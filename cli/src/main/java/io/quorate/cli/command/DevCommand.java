@@ -1,0 +1,75 @@
+package io.quorate.cli.command;
+
+import io.quorate.cli.command.support.EngineOptions;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
+import io.quorate.cli.local.DevCluster;
+import io.quorate.cli.process.ProcessCluster;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Runs a local cluster until the process is told to stop. */
+@Command(
+        name = "dev",
+        description = {
+            "Runs three local nodes with a shard until Ctrl-C, and prints the address of the topology page.",
+            "",
+            "The nodes use free ports on the loopback interface, without TLS. A node that you kill is restarted after ten"
+                    + " seconds. Ctrl-C stops the nodes and deletes their data, unless --keep is given."
+        },
+        mixinStandardHelpOptions = true,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {"  quorate dev", "  quorate dev --consensus paxos --json", "  quorate dev --keep --directory /tmp/dev"
+        })
+final class DevCommand implements Callable<Integer> {
+    @Mixin
+    private Output output;
+
+    @Mixin
+    private DemoPlace place;
+
+    @Mixin
+    private EngineOptions engine;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        place.check();
+        var consensus = engine.consensus();
+        try (ProcessCluster processes = place.open()) {
+            output.progress("starting three nodes ...");
+            DevCluster cluster = new DevCluster(processes);
+            DevCluster.Started started = cluster.start(consensus);
+            output.tell(started, text(started, place.kept(processes).isPresent()));
+            cluster.supervise(output::note);
+        }
+        return ExitCode.OK.status();
+    }
+
+    private static String text(DevCluster.Started cluster, boolean kept) {
+        String nodes = cluster.nodes().stream()
+                .map(node -> "%s  %s  %s  process %d".formatted(node.node(), node.address(), node.http(), node.pid()))
+                .collect(Collectors.joining("\n"));
+        return """
+                %s
+
+                Topology page: %s
+                Logs and data: %s
+
+                In another terminal:
+                  export QUORATE_SERVER=%s
+                  quorate kv put %s apple 3
+                  quorate status
+
+                Ctrl-C stops the nodes and %s their files.""".formatted(
+                        nodes,
+                        cluster.page(),
+                        cluster.directory(),
+                        cluster.server(),
+                        cluster.shard(),
+                        kept ? "keeps" : "deletes");
+    }
+}
