@@ -23,7 +23,7 @@ public final class TopologyPage {
             "X-Content-Type-Options",
             "nosniff",
             "Referrer-Policy",
-            "no-referrer",
+            "same-origin",
             "Cache-Control",
             "no-cache");
 

@@ -1,0 +1,89 @@
+// Calls to the HTTP API of the node that served the page. The types are the parts of openapi.json that the page reads.
+
+/**
+ * @typedef {"healthy" | "degraded" | "failed" | "unknown"} Health
+ * @typedef {"healthy" | "degraded" | "down"} State
+ * @typedef {{name: string, address: string, zone?: string, reachable: boolean, health: Health, reason?: string,
+ *   maintenance: boolean, spare: boolean}} Node
+ * @typedef {{node: string, role: string, health: Health, reason?: string, lagEntries?: number}} Replica
+ * @typedef {{name: string, engine: string, application: string, lifecycle: string, state: State, standby: boolean,
+ *   leader?: string, epoch: number, appliedLsn: number, problems: string[], replicas: Replica[]}} Shard
+ * @typedef {{shard: string, name: string, target: string, state: string, awaited: boolean, lagEntries: number,
+ *   lagMillis?: number, problem?: string}} Standby
+ * @typedef {{shard: string, node?: string, kind: string, done: number, total?: number}} Rebuild
+ * @typedef {{summary: string, reason: string}} Action
+ * @typedef {{subject: string, cause: string, reason: string}} Hold
+ * @typedef {{enabled: boolean, paused: boolean, replaceAfterMillis: number, balanceLeaders: boolean,
+ *   preferredZones: string[]}} Policy
+ * @typedef {{policy: Policy, node?: string, holds: Hold[]}} Planner
+ * @typedef {{id: number, action: Action, began: string, outcome: string, detail?: string}} Decision
+ * @typedef {{name: string, role: string, mayOperate: boolean, reason?: string}} Caller
+ * @typedef {{state: State, problems: string[]}} ClusterHealth
+ * @typedef {{cluster: string, answeredBy: string, metadataLeader?: string, health: ClusterHealth, nodes: Node[],
+ *   shards: Shard[], standbys: Standby[], rebuilds: Rebuild[], planner?: Planner, history: Decision[],
+ *   caller: Caller}} Topology
+ * @typedef {{status: number, detail: string, code?: string, outcome?: string}} Problem
+ */
+
+/** @typedef {{method: string, path: string, query?: Record<string, string>, body?: object, timeoutMillis?: number}} Call */
+
+const API = new URL("../../../api/v1/", import.meta.url);
+const TOKEN_KEY = "quorate.token";
+const ANSWER_MILLIS = 10_000;
+
+let token = storage()?.getItem(TOKEN_KEY) ?? "";
+
+function storage() {
+  try {
+    return sessionStorage;
+  } catch {
+    return undefined; // The browser blocks site data, so the token lasts until the next reload.
+  }
+}
+
+export function hasToken() {
+  return token !== "";
+}
+
+/** @param {string} value the token for this tab, or "" to forget it */
+export function setToken(value) {
+  token = value;
+  if (value) storage()?.setItem(TOKEN_KEY, value);
+  else storage()?.removeItem(TOKEN_KEY);
+}
+
+/** @returns {Promise<{answer?: Topology, problem?: Problem}>} */
+export async function fetchTopology() {
+  const { answer, problem } = await send({ method: "GET", path: "replication/topology" });
+  return { answer: /** @type {Topology | undefined} */ (answer), problem };
+}
+
+/**
+ * Makes one request, and does not repeat it. A problem has status 0 if the node did not answer.
+ * @param {Call} call
+ * @returns {Promise<{answer?: unknown, problem?: Problem}>}
+ */
+export async function send({ method, path, query, body, timeoutMillis = 0 }) {
+  const url = new URL(path, API);
+  url.search = String(new URLSearchParams(query));
+  if (timeoutMillis) url.searchParams.set("timeoutMillis", String(timeoutMillis));
+  try {
+    const response = await fetch(url, {
+      method,
+      headers: {
+        ...(token && { Authorization: `Bearer ${token}` }),
+        ...(body && { "Content-Type": "application/json" }),
+      },
+      body: JSON.stringify(body),
+      cache: "no-store",
+      signal: AbortSignal.timeout(timeoutMillis + ANSWER_MILLIS),
+    });
+    const type = response.headers.get("Content-Type") ?? "";
+    if (response.ok && type.startsWith("application/json")) return { answer: await response.json() };
+    if (type.startsWith("application/problem+json")) return { problem: await response.json() };
+    const detail = `${url.host} sent an unexpected answer with HTTP status ${response.status}.`;
+    return { problem: { status: response.status, detail, outcome: "indeterminate" } };
+  } catch {
+    return { problem: { status: 0, detail: `No answer from ${url.host}.`, outcome: "indeterminate" } };
+  }
+}

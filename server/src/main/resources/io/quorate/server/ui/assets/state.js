@@ -1,0 +1,84 @@
+// What the page knows, and the polling that keeps it current.
+/** @import {Problem, Topology} from "./api.js" */
+import { fetchTopology, hasToken, setToken } from "./api.js";
+
+const POLL_MILLIS = 1_000;
+const STALE_MILLIS = 5_000;
+const HIDDEN_POLL_MILLIS = 15_000;
+/** Browsers may run the timers of a hidden tab only once a minute. */
+const HIDDEN_STALE_MILLIS = 90_000;
+
+export const state = {
+  /** @type {Topology | undefined} The last answer. */
+  topology: undefined,
+  receivedAt: 0,
+  /** @type {Problem | undefined} Why the last poll failed. */
+  problem: undefined,
+  /** @type {{refusal?: string, optional?: boolean} | undefined} Present while the page asks for a token. */
+  signIn: undefined,
+  filter: new URLSearchParams(location.search).get("filter") ?? "",
+  problemsOnly: false,
+  order: "problems",
+  page: 0,
+  /** @type {Set<string>} The rows and lists that are unfolded. */
+  unfolded: new Set(),
+};
+
+/** Fires "change" when the page must be drawn again. */
+export const changes = new EventTarget();
+
+/** @param {Partial<typeof state>} [fields] */
+export function update(fields) {
+  Object.assign(state, fields);
+  changes.dispatchEvent(new Event("change"));
+}
+
+/** @param {string} key */
+export function toggle(key) {
+  if (!state.unfolded.delete(key)) state.unfolded.add(key);
+  update();
+}
+
+export function isStale() {
+  const limit = document.hidden ? HIDDEN_STALE_MILLIS : STALE_MILLIS;
+  return state.problem !== undefined || Date.now() - state.receivedAt > limit;
+}
+
+/** Returns why no action is possible now, if that is so. */
+export function whyReadOnly() {
+  if (!state.topology || isStale()) return "Actions are disabled while the data is stale.";
+  const { caller } = state.topology;
+  return caller.mayOperate ? undefined : (caller.reason ?? "Actions need the operator role.");
+}
+
+let timer = 0;
+let latestPoll = 0;
+
+/** Polls now and from now on. A refusal ends the polling, because the node audits every refused request. */
+export async function poll() {
+  clearTimeout(timer);
+  const thisPoll = ++latestPoll;
+  const { answer, problem } = await fetchTopology();
+  if (thisPoll !== latestPoll) return;
+  if (problem?.code?.startsWith("FOREIGN_")) {
+    update({ topology: undefined, problem, signIn: undefined }); // No token helps against a refused host or origin.
+    return;
+  }
+  if (problem?.status === 401 || problem?.status === 403) {
+    askForToken({ refusal: hasToken() || problem.status === 403 ? problem.detail : undefined });
+    return;
+  }
+  timer = setTimeout(poll, document.hidden ? HIDDEN_POLL_MILLIS : POLL_MILLIS);
+  update({ problem, signIn: undefined, ...(answer && { topology: answer, receivedAt: Date.now() }) });
+}
+
+/**
+ * Forgets the token and the data, and asks for a token.
+ * @param {NonNullable<typeof state.signIn>} signIn
+ */
+export function askForToken(signIn) {
+  clearTimeout(timer);
+  latestPoll++;
+  setToken("");
+  update({ topology: undefined, problem: undefined, signIn });
+}
