@@ -69,6 +69,10 @@ http: 127.0.0.1:7101
 #   mutual: true           # others must show a certificate, too; false only with listen on the loopback interface, or
 #   allowAnybody: false    # true: without certificates whoever reaches this node may administer the cluster, and act as a node
 
+# File that gives roles (reader, writer, operator, node) to certificates and tokens; 'quorate certs init' writes one. It needs mutual
+# TLS, and changes to it apply without a restart. Without it, every certificate may do everything.
+# accessFile: access.yaml
+
 # What a shard takes before it refuses; shown are the defaults of preset lan.
 # limits:
 #   entrySize: 2MiB        # largest entry; up to 4032KiB, with many-shards 512KiB and up to 960KiB

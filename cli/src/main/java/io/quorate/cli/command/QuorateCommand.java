@@ -1,6 +1,7 @@
 package io.quorate.cli.command;
 
 import io.quorate.cli.command.bench.BenchCommand;
+import io.quorate.cli.command.certs.CertsCommand;
 import io.quorate.cli.command.cluster.FailoverCommand;
 import io.quorate.cli.command.cluster.InitCommand;
 import io.quorate.cli.command.cluster.LeaderCommand;
@@ -78,6 +79,7 @@ final class QuorateCommand extends CommandGroup {
             RaidCommand.class,
             WalCommand.class,
             DevCommand.class,
+            CertsCommand.class,
             DemoCommand.class,
             BenchCommand.class,
             CompletionCommand.class);

@@ -89,6 +89,7 @@ public final class ConfigFile {
         long reserve = root.optional(
                         "diskReserve", SizeText.within(DaemonConfig.LEAST_RESERVE, DaemonConfig.MOST_RESERVE))
                 .orElse(DaemonConfig.DEFAULT_RESERVE);
+        Optional<Path> accessFile = AccessFile.setting(root, this::path, tls);
         Optional<Path> shippingKey = root.optional("shippingKey", text -> ShippingKey.check(path(text)));
         Optional<Path> archiveKey = root.optional("archiveKey", text -> ArchiveKey.check(path(text)));
         S3Access s3 = root.section("s3").map(this::s3).orElse(ArchivePlaces.AWS);
@@ -119,6 +120,7 @@ public final class ConfigFile {
                 preset,
                 tls,
                 allowAnybody,
+                accessFile,
                 limits,
                 checkpoints,
                 memory,

@@ -25,6 +25,7 @@ import java.util.Optional;
  * @param preset timings and sizes
  * @param tls for every port; without it all of them are on the loopback interface
  * @param allowAnybody with TLS that is not mutual, whether the node may listen beyond the loopback interface all the same
+ * @param accessFile the roles of certificates and tokens; without it, every caller may do everything
  * @param limits of a shard
  * @param checkpoints of a shard
  * @param memoryBytes caches and write buffers of all shards together, 32 MiB to 1 TiB
@@ -48,6 +49,7 @@ public record DaemonConfig(
         Preset preset,
         Optional<TlsFiles> tls,
         boolean allowAnybody,
+        Optional<Path> accessFile,
         Limits limits,
         Checkpoints checkpoints,
         long memoryBytes,

@@ -11,6 +11,7 @@ import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.statemachine.ship.ShippingConfig;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,10 +22,13 @@ public final class NodeDaemon implements AutoCloseable {
 
     private final DaemonConfig config;
     private final QuorateServer server;
+    private final Optional<ExecutorService> accessWatch;
 
     private NodeDaemon(DaemonConfig config, QuorateServer server) {
         this.config = config;
         this.server = server;
+        this.accessWatch = config.accessFile()
+                .map(file -> new AccessFile(file, config.tls(), server.node().access()).watch());
     }
 
     /**
@@ -69,6 +73,7 @@ public final class NodeDaemon implements AutoCloseable {
                 .membership(config.membership())
                 .seeds(config.seeds());
         config.tls().ifPresent(node::tls);
+        config.accessFile().ifPresent(file -> node.access(AccessFile.read(file, config.tls())));
         return node;
     }
 
@@ -100,6 +105,7 @@ public final class NodeDaemon implements AutoCloseable {
     /** Hands over what it leads, answers what it has accepted, and stops. A second call does nothing. */
     @Override
     public void close() throws IOException {
+        accessWatch.ifPresent(ExecutorService::shutdown);
         server.close();
     }
 }

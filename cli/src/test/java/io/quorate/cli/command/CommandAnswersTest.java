@@ -181,6 +181,14 @@ class CommandAnswersTest {
         }
         for (List<String> local : List.of(
                 List.of("completion", "--json"),
+                List.of("certs", "init", directory.resolve("tls").toString(), "--json"),
+                List.of(
+                        "certs",
+                        "token",
+                        "shop",
+                        "--save",
+                        directory.resolve("token").toString(),
+                        "--json"),
                 List.of("topology", "validate", topology.toString(), "--json"),
                 List.of("node", "--config", config.toString(), "--check", "--json"))) {
             CommandRun run = CommandRun.of(local.toArray(String[]::new));

@@ -132,6 +132,8 @@ class OptionValuesTest {
             Map.entry("--html", FILES_TO_WRITE),
             Map.entry("--input", FILES_TO_READ),
             Map.entry("--config", FILES_TO_READ),
+            Map.entry("--token-file", FILES_TO_READ),
+            Map.entry("--hosts", List.of("a b", "here:7001", "n9=here", "n1=here", "")),
             Map.entry("--directory", List.of("/etc/passwd", "/etc")),
             Map.entry("--tls-ca", FILES_TO_READ));
 
@@ -172,6 +174,7 @@ class OptionValuesTest {
             Map.entry("DIR", "."),
             Map.entry("PLACE", "target/none"),
             Map.entry("KEY", "k"),
+            Map.entry("HOLDER", "shop"),
             Map.entry("NAME", "backup/monday"),
             Map.entry("FILE", "pom.xml"),
             Map.entry("ADDRESS", "127.0.0.1:1"),
@@ -186,6 +189,7 @@ class OptionValuesTest {
             Map.entry("quorate recover", List.of("--lost", "n2", "--yes")),
             Map.entry("quorate topology apply", List.of("--yes")),
             Map.entry("quorate raid get", List.of("--save", "target/saved")),
+            Map.entry("quorate certs token", List.of("--save", "target/saved")),
             Map.entry("quorate raid delete", List.of("--yes")),
             Map.entry("quorate slots drop", List.of("--yes")),
             Map.entry("quorate standby detach", List.of("--yes")),

@@ -13,6 +13,16 @@ public enum AccessRole {
     /** Also takes part in consensus. Only a certificate can have this role. */
     NODE;
 
+    /** @throws IllegalArgumentException if no role has this name, in any case */
+    public static AccessRole parse(String name) {
+        for (AccessRole role : values()) {
+            if (role.name().equalsIgnoreCase(name)) {
+                return role;
+            }
+        }
+        throw new IllegalArgumentException("there is no role '" + name + "', only reader, writer, operator and node");
+    }
+
     public boolean includes(AccessRole other) {
         return compareTo(other) >= 0;
     }

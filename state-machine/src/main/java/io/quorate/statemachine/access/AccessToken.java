@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
 
 /** A bearer token (RFC 6750). Nodes keep only its hash. Neither {@link #toString} nor any error message shows the secret. */
 public final class AccessToken {
+    /** The start of every generated token, by which secret scanners can recognize it. */
+    public static final String PREFIX = "quorate_";
+
     private static final int RANDOM_BYTES = 32;
     private static final int MAX_FILE_BYTES = 4096;
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/=-]{32,512}");
@@ -28,8 +31,7 @@ public final class AccessToken {
     public static AccessToken generate() {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
-        return new AccessToken(
-                "quorate_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random));
+        return new AccessToken(PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(random));
     }
 
     /**

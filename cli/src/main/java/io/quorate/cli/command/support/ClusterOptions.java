@@ -2,6 +2,7 @@ package io.quorate.cli.command.support;
 
 import io.quorate.server.tls.TlsException;
 import io.quorate.server.tls.TlsMaterial;
+import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -11,6 +12,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -79,6 +81,16 @@ public final class ClusterOptions {
             description = "Its key. Default: QUORATE_TLS_KEY")
     private Path key;
 
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            defaultValue = "${QUORATE_TOKEN_FILE:-" + Option.NULL_VALUE + "}",
+            description = "Access token. Default: QUORATE_TOKEN_FILE, or the text of QUORATE_TOKEN")
+    private Path tokenFile;
+
+    /** Kept once it has been read, because the file may be a pipe. */
+    private Optional<AccessToken> token = Optional.empty();
+
     /** The cluster that each list of addresses led to, so that all connections of one command go to the same. */
     private final Map<List<String>, Supplier<Optional<ClusterId>>> bindings = new ConcurrentHashMap<>();
 
@@ -91,6 +103,7 @@ public final class ClusterOptions {
     }
 
     public Optional<TlsFiles> tls() {
+        token(); // A wrong token option is reported as early as a wrong TLS option.
         if ((certificate == null) != (key == null)) {
             throw new ParameterException(spec.commandLine(), "--tls-cert and --tls-key go together");
         }
@@ -114,10 +127,34 @@ public final class ClusterOptions {
         }
     }
 
+    /** No option takes the token itself, because other users can see a process's arguments. */
+    private synchronized Optional<AccessToken> token() {
+        String variable = System.getenv().getOrDefault("QUORATE_TOKEN", "");
+        if (token.isPresent() || tokenFile == null && variable.isBlank()) {
+            return token;
+        }
+        String source = tokenFile == null ? "QUORATE_TOKEN" : "--token-file";
+        if (trusted == null) {
+            throw new ParameterException(
+                    spec.commandLine(), source + " needs --tls-ca: a token is never sent in plain text");
+        }
+        try {
+            token = Optional.of(tokenFile == null ? AccessToken.of(variable) : AccessToken.read(tokenFile));
+            return token;
+        } catch (IOException e) {
+            String why = tokenFile.toString().contains(AccessToken.PREFIX)
+                    ? "cannot be read; give the name of a file, not the token"
+                    : Failures.text(e);
+            throw new ParameterException(spec.commandLine(), source + ": " + why);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), source + ": " + e.getMessage(), e);
+        }
+    }
+
     private TlsFiles load() {
         TlsMaterial.loadTrusted(trusted);
         if (key == null) {
-            return new TlsFiles(trusted, trusted, trusted, false);
+            return TlsFiles.trusting(trusted);
         }
         TlsFiles files = new TlsFiles(certificate, key, trusted, true);
         TlsMaterial.load(files);
@@ -132,7 +169,8 @@ public final class ClusterOptions {
     /** The same with another patience. */
     public <T> T admin(Consumer<String> progress, Duration patience, Function<ClusterAdmin, T> call) {
         boolean brief = timeout == null && REACH.compareTo(patience) < 0;
-        try (ClusterAdmin admin = new ClusterAdmin(servers, tls(), patience, brief ? REACH : patience, progress)) {
+        try (ClusterAdmin admin =
+                new ClusterAdmin(servers, tls(), token(), patience, brief ? REACH : patience, progress)) {
             boundCluster(servers).ifPresent(admin::bindTo);
             bindings.put(List.copyOf(servers), admin::cluster);
             try {
@@ -209,6 +247,6 @@ public final class ClusterOptions {
                     files.trusted().toFile(),
                     files.mutual()));
         }
-        return QuorateClient.create(config);
+        return QuorateClient.create(token().map(config::withToken).orElse(config));
     }
 }

@@ -1,0 +1,17 @@
+package io.quorate.cli.command.certs;
+
+import io.quorate.cli.command.support.CommandGroup;
+import picocli.CommandLine.Command;
+
+/** The credentials of nodes and clients. */
+@Command(
+        name = "certs",
+        description = "Makes trial certificates and access tokens.",
+        mixinStandardHelpOptions = true,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "%nCommands:%n",
+        footer = {"  quorate certs init tls", "  quorate certs token shop --role writer --save shop.token"},
+        subcommands = {CertsInitCommand.class, CertsTokenCommand.class})
+public final class CertsCommand extends CommandGroup {}

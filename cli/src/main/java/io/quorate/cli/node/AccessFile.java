@@ -1,0 +1,140 @@
+package io.quorate.cli.node;
+
+import io.quorate.cli.yaml.ConfigException;
+import io.quorate.cli.yaml.ConfigProblem;
+import io.quorate.cli.yaml.ConfigSection;
+import io.quorate.cli.yaml.YamlFile;
+import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.access.AccessPolicy;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.raft.TlsManagers;
+import io.quorate.statemachine.tls.TlsFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The YAML file that holds a node's access policy. An instance applies the file's changes to a running node. */
+final class AccessFile {
+    private static final Logger log = LoggerFactory.getLogger(AccessFile.class);
+    private static final long POLL_MILLIS = 500;
+    private static final Pattern SECRET = Pattern.compile(AccessToken.PREFIX + "[\\w-]{43}");
+
+    private final Path file;
+    private final Optional<TlsFiles> tls;
+    private final AccessControl control;
+    private String seen = "";
+    private Optional<String> applied = Optional.empty();
+    private String lastWarning = "";
+
+    AccessFile(Path file, Optional<TlsFiles> tls, AccessControl control) {
+        this.file = file;
+        this.tls = tls;
+        this.control = control;
+    }
+
+    /** Takes the setting from a node's file, and checks the file that it names. */
+    static Optional<Path> setting(ConfigSection root, Function<String, Path> paths, Optional<TlsFiles> tls) {
+        return root.optional("accessFile", text -> {
+            Path file = paths.apply(text);
+            if (tls.filter(TlsFiles::mutual).isEmpty()) {
+                throw new IllegalArgumentException(
+                        "it needs a tls section with mutual TLS, because nodes prove their role by certificate");
+            }
+            try {
+                read(file, tls);
+            } catch (ConfigException | TlsFileException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+            return file;
+        });
+    }
+
+    /**
+     * Reads a policy.
+     *
+     * @param tls the node's certificate, which the policy must give the role node
+     * @throws ConfigException naming every problem and its line
+     */
+    static AccessPolicy read(Path file, Optional<TlsFiles> tls) {
+        return parse(file, YamlFile.read(file), tls);
+    }
+
+    private static AccessPolicy parse(Path file, String text, Optional<TlsFiles> tls) {
+        if (SECRET.matcher(text).find()) {
+            // The parser's messages would quote it.
+            throw new ConfigException(
+                    file.toString(),
+                    List.of(new ConfigProblem(0, "it contains a token; list only the token's SHA-256 hash")));
+        }
+        return YamlFile.parse(file.toString(), text, root -> {
+            AccessPolicy.Builder builder = AccessPolicy.builder();
+            root.section("certificates").ifPresent(section -> addCertificates(section, builder));
+            root.sections("tokens").forEach(section -> addToken(section, builder));
+            root.refuseTheRest();
+            return root.checked("certificates", root.lineOf("certificates"), () -> {
+                AccessPolicy policy = builder.build();
+                tls.ifPresent(files -> TlsManagers.requireNodeRole(files, policy));
+                return policy;
+            });
+        });
+    }
+
+    private static void addCertificates(ConfigSection section, AccessPolicy.Builder builder) {
+        for (AccessRole role : AccessRole.values()) {
+            section.list(role.toString(), name -> builder.certificate(name, role));
+        }
+        section.refuseTheRest();
+    }
+
+    private static void addToken(ConfigSection section, AccessPolicy.Builder builder) {
+        Optional<String> name = section.required("name", "what the audit log calls the token's holder", text -> text);
+        Optional<AccessRole> role = section.required("role", "reader, writer or operator", AccessRole::parse);
+        Optional<String> hash = section.required("sha256", "the hash that 'quorate certs token' prints", text -> text);
+        section.refuseTheRest();
+        if (name.isPresent() && role.isPresent() && hash.isPresent()) {
+            try {
+                builder.token(name.get(), role.get(), hash.get());
+            } catch (IllegalArgumentException e) {
+                section.problem(section.lineOf("name"), e.getMessage());
+            }
+        }
+    }
+
+    /** Polls the file until the caller shuts down the returned executor. */
+    ExecutorService watch() {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("access-file"));
+        PeriodicWork.start(timer, "reading " + file, this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return timer;
+    }
+
+    /** Applies contents that two polls in a row have seen, because half of a file may be a valid policy, too. */
+    void poll() {
+        try {
+            String text = YamlFile.read(file);
+            boolean settled = text.equals(seen);
+            seen = text;
+            if (settled && !applied.equals(Optional.of(text))) {
+                control.update(parse(file, text, tls));
+                applied = Optional.of(text);
+            }
+            lastWarning = "";
+        } catch (ConfigException e) {
+            if (!lastWarning.equals(e.getMessage())) {
+                lastWarning = e.getMessage();
+                log.warn("{}; the previous access policy stays in force", lastWarning);
+            }
+        }
+    }
+}
