@@ -190,10 +190,16 @@
     <!-- The cluster tests that a plain build leaves out, and the rolling upgrade: mvn -B verify -Pintegration -->
     <profile>
       <id>integration</id>
+      <modules><module>bench-peers</module></modules>
       <properties>
         <includedTags>integration</includedTags>
         <excludedTags>chaos | jmh</excludedTags>
       </properties>
+    </profile>
+    <!-- The SOFAJRaft server of quorate bench compare: mvn -Ppeers -pl bench-peers compile -->
+    <profile>
+      <id>peers</id>
+      <modules><module>bench-peers</module></modules>
     </profile>
     <!-- Real processes, kills, pauses, partitions, power loss: mvn -B verify -Pchaos. Minutes to hours; parts need root. -->
     <profile>

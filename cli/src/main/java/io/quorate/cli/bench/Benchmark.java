@@ -84,12 +84,20 @@ public final class Benchmark {
         return new Outcome(comparison, TextReport.of(comparison, header), json);
     }
 
-    private ReportHeader header() throws IOException {
-        FileStore store = Files.getFileStore(options.directory());
+    /** Describes the file system of a directory. */
+    public static String storage(Path directory) throws IOException {
+        FileStore store = Files.getFileStore(directory);
         boolean inMemory = store.type().equals("tmpfs") || store.type().equals("ramfs");
-        String storage = "data on " + store.type() + (inMemory ? ", IN MEMORY: fsync costs nothing here" : "");
-        String machine = System.getProperty("os.name") + " " + System.getProperty("os.version") + ", "
+        return "data on " + store.type() + (inMemory ? ", IN MEMORY: fsync costs nothing here" : "");
+    }
+
+    /** Describes this machine and JVM. */
+    public static String machine() {
+        return System.getProperty("os.name") + " " + System.getProperty("os.version") + ", "
                 + Runtime.getRuntime().availableProcessors() + " cores, Java " + System.getProperty("java.version");
+    }
+
+    private ReportHeader header() throws IOException {
         Map<String, String> descriptions = new TreeMap<>();
         Map<String, Map<String, String>> settings = new TreeMap<>();
         for (Contender contender : options.contenders()) {
@@ -97,6 +105,6 @@ public final class Benchmark {
             descriptions.put(system.name(), system.description());
             settings.put(system.name(), system.settings());
         }
-        return new ReportHeader(Instant.now(), machine, storage, descriptions, settings);
+        return new ReportHeader(Instant.now(), machine(), storage(options.directory()), descriptions, settings);
     }
 }

@@ -134,12 +134,13 @@ public final class NodeProcesses implements AutoCloseable {
     }
 
     public void awaitListening(int node) throws InterruptedException {
-        process(node).awaitReady(() -> canConnect(node), START);
+        process(node).awaitReady(() -> canConnect(port(node)), START);
     }
 
-    private boolean canConnect(int node) {
+    /** Whether a server listens on this loopback port. */
+    public static boolean canConnect(int port) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress("127.0.0.1", ports.get(node - 1)), CONNECT_MILLIS);
+            socket.connect(new InetSocketAddress("127.0.0.1", port), CONNECT_MILLIS);
             return true;
         } catch (IOException notYet) {
             return false;

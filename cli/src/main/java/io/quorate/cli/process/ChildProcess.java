@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * One running child JVM, addressed by its process id.
+ * One running child process, addressed by its process id.
  *
  * <p>Its standard input is a pipe that this process holds open: a child that runs {@link ParentWatch} ends when this
  * process does, however it does. Safe for use by several threads.
@@ -24,12 +24,12 @@ public final class ChildProcess {
     private static final Duration REAP_TIMEOUT = Duration.ofSeconds(30);
     private static final int TAIL_LINES = 25;
 
-    private final JavaProcessSpec spec;
+    private final ProcessSpec spec;
     private final Process process;
     /** Length of the log when this process was started: what comes after it is its own output. */
     private final long logStart;
 
-    private ChildProcess(JavaProcessSpec spec, Process process, long logStart) {
+    private ChildProcess(ProcessSpec spec, Process process, long logStart) {
         this.spec = spec;
         this.process = process;
         this.logStart = logStart;
@@ -40,7 +40,7 @@ public final class ChildProcess {
      *
      * @throws IOException when the executable or the log file cannot be opened
      */
-    public static ChildProcess start(JavaProcessSpec spec) throws IOException {
+    public static ChildProcess start(ProcessSpec spec) throws IOException {
         long logStart = Files.exists(spec.log()) ? Files.size(spec.log()) : 0;
         ProcessBuilder builder = new ProcessBuilder(spec.command());
         builder.environment().putAll(spec.env());
@@ -49,7 +49,7 @@ public final class ChildProcess {
         return new ChildProcess(spec, builder.start(), logStart);
     }
 
-    public JavaProcessSpec spec() {
+    public ProcessSpec spec() {
         return spec;
     }
 

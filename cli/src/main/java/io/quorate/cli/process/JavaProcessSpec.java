@@ -26,7 +26,8 @@ public record JavaProcessSpec(
         List<String> args,
         Map<String, String> env,
         Path log,
-        List<String> launcher) {
+        List<String> launcher)
+        implements ProcessSpec {
     private static final String ARCHIVE = "-XX:SharedArchiveFile=";
 
     public JavaProcessSpec {

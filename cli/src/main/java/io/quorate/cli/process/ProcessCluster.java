@@ -64,7 +64,7 @@ public final class ProcessCluster implements AutoCloseable {
         return directory;
     }
 
-    /** Where {@link JavaProcessSpec#log} of a process of this cluster goes. */
+    /** Where {@link ProcessSpec#log} of a process of this cluster goes. */
     public Path logOf(String name) {
         return directory.resolve(name + ".log");
     }
@@ -74,7 +74,7 @@ public final class ProcessCluster implements AutoCloseable {
      *
      * @throws IllegalStateException when one of this name is running, or the cluster is closed
      */
-    public synchronized ChildProcess start(JavaProcessSpec spec) throws IOException {
+    public synchronized ChildProcess start(ProcessSpec spec) throws IOException {
         if (closed) {
             throw new IllegalStateException("closed: no process " + spec.name() + " is started in " + directory);
         }

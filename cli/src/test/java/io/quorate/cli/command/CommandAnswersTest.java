@@ -38,6 +38,8 @@ class CommandAnswersTest {
             "quorate bench append",
             "quorate bench read",
             "quorate bench failover",
+            "quorate bench compare",
+            "quorate bench growth",
             "quorate bench idle",
             "quorate bench gossip",
             "quorate bench ship",

@@ -95,7 +95,7 @@ final class PoweredCluster implements AutoCloseable {
     /** Starts all nodes, which must have ended, on what their disks hold. */
     void restart(UnaryOperator<JavaProcessSpec> tuning) throws IOException {
         for (ChildProcess ended : processes.processes()) {
-            processes.start(tuning.apply(ended.spec()));
+            processes.start(tuning.apply((JavaProcessSpec) ended.spec()));
         }
     }
 

@@ -43,7 +43,7 @@ public record IdleBenchmark(
         List<Integer> counts, Preset preset, Duration settle, Duration duration, Consumer<String> progress) {
     private static final Logger log = LoggerFactory.getLogger(IdleBenchmark.class);
     private static final int NODES = Quorate.SERVERS;
-    private static final int MAX_SHARDS = 10_000;
+    static final int MAX_SHARDS = 10_000;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** A shard writes one checkpoint after its last write. With the default interval, that would fall into the measurement. */
@@ -85,12 +85,12 @@ public record IdleBenchmark(
         }
     }
 
-    private static ShardId shard(int number) {
+    static ShardId shard(int number) {
         return new ShardId("idle-" + number);
     }
 
     /** Records all shards first and waits once, because polling for each one's leader costs more than creating it. */
-    private static void create(NodeProcesses nodes, Consensus consensus, int from, int to) {
+    static void create(NodeProcesses nodes, Consensus consensus, int from, int to) {
         try (ClusterCalls calls =
                 new ClusterCalls(nodes.addresses(NODES), Optional.empty(), TIMEOUT, TIMEOUT, log::info)) {
             // The shards are alike, so the nodes check the engine and its options only for the first.
@@ -112,7 +112,7 @@ public record IdleBenchmark(
     }
 
     @SuppressWarnings("checkstyle:Sleep") // The idle time is what is measured.
-    private IdleReport.Step measure(NodeProcesses nodes, Consensus consensus, int shards, double createSeconds)
+    IdleReport.Step measure(NodeProcesses nodes, Consensus consensus, int shards, double createSeconds)
             throws IOException, InterruptedException {
         progress.accept("leaving them idle for " + settle.plus(duration).toSeconds() + " s");
         List<ServerProcess> servers = RunningQuorate.serversOf(nodes, NODES);

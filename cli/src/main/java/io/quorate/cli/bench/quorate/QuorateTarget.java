@@ -53,7 +53,7 @@ final class QuorateTarget implements LoadTarget {
         return shards.get((int) (number % shards.size()));
     }
 
-    private static void requireCommitted(AppendOutcome outcome) {
+    static void requireCommitted(AppendOutcome outcome) {
         if (!(outcome instanceof Committed)) {
             throw new IllegalStateException("append ended as " + outcome);
         }

@@ -38,13 +38,7 @@ public final class HtmlReport {
 
     private void write() {
         SystemSummary subject = comparison.subject();
-        page.open("html", "lang", "en", "xmlns", "http://www.w3.org/1999/xhtml");
-        page.open("head").empty("meta", "charset", "utf-8");
-        page.empty("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
-        page.empty("meta", "name", "color-scheme", "content", "light dark");
-        page.element("title", "Quorate bench: " + subject.workload().kind().label());
-        page.element("style", style()).close("head");
-        page.open("body").open("main");
+        begin(page, "Quorate bench: " + subject.workload().kind().label());
         page.element("h1", subject.system() + ": " + subject.workload().kind().label());
         page.element("p", Figures.workload(subject.workload()), "class", "lead");
         page.element(
@@ -56,6 +50,17 @@ public final class HtmlReport {
         cards(subject);
         runs();
         page.close("main").close("body").close("html");
+    }
+
+    /** Writes the head, and opens html, body and main. */
+    static void begin(Markup page, String title) {
+        page.open("html", "lang", "en", "xmlns", "http://www.w3.org/1999/xhtml");
+        page.open("head").empty("meta", "charset", "utf-8");
+        page.empty("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
+        page.empty("meta", "name", "color-scheme", "content", "light dark");
+        page.element("title", title);
+        page.element("style", style()).close("head");
+        page.open("body").open("main");
     }
 
     private void tiles(SystemSummary subject) {

@@ -38,7 +38,7 @@ public final class BenchArguments {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(35);
     private static final int BASELINE_ROUNDS = 2;
-    private static final String STANDARD_OUTPUT = "-";
+    static final String STANDARD_OUTPUT = "-";
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;

@@ -36,6 +36,8 @@ import picocli.CommandLine.Mixin;
             BenchCommand.Append.class,
             BenchCommand.Read.class,
             BenchFailoverCommand.class,
+            BenchCompareCommand.class,
+            BenchGrowthCommand.class,
             BenchIdleCommand.class,
             BenchGossipCommand.class,
             BenchShipCommand.class,

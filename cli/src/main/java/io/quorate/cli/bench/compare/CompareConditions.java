@@ -1,0 +1,74 @@
+package io.quorate.cli.bench.compare;
+
+import io.quorate.cli.bench.measure.PutLoad;
+import io.quorate.cli.bench.peer.PeerServers;
+import io.quorate.cli.bench.quorate.StatelessNode;
+import io.quorate.cli.process.JavaProcessSpec;
+import io.quorate.statemachine.raft.RatisSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** States what the systems of a comparison have in common, and where they differ. */
+public final class CompareConditions {
+    private CompareConditions() {}
+
+    public static List<String> of(ComparePlan plan, List<ComparedSystem> systems) throws IOException {
+        List<String> conditions = new ArrayList<>();
+        conditions.add(text(
+                "Load: three servers and a new load generator share this machine. One client puts %d random bytes under one of %,d keys,"
+                        + " starting from an empty store. A majority syncs each write, and the leader applies it, before the answer. The cold phase lasts"
+                        + " %.0f s and the other loads %.0f s each.",
+                PutLoad.VALUE_BYTES, plan.keys(), plan.coldMillis() / 1e3, plan.warmMillis() / 1e3));
+        conditions.add(text(
+                "Gaps: the longest time between two acknowledgements in a round, with a write every millisecond. Kills are at least %.0f s"
+                        + " apart, whether or not the restarted server has caught up, so a gap can include the rest of its start.",
+                plan.killIntervalMillis() / 1e3));
+        conditions.add(text(
+                "Election timeouts: Quorate's preset has %d to %d ms, and its followers also react to a broken connection. SOFAJRaft and"
+                        + " etcd wait at least %,d ms (--peer-election-timeout; their default is 1,000), so their gaps after a kill mostly show that setting.",
+                RatisSettings.lan().electionTimeoutMin().toMillis(),
+                RatisSettings.lan().electionTimeoutMax().toMillis(),
+                plan.peerElectionMillis()));
+        conditions.add(
+                "Sessions: Quorate's public client uses gRPC, checksums and sessions, so a retry is applied once. The clients of the other"
+                        + " systems have no sessions, and poll for a new leader every 2 ms.");
+        conditions.add(
+                "Quorate: default settings, and a metadata shard beside the measured one, whose creation runs some code before the cold phase."
+                        + " It stores its position and sessions in RocksDB even with the state machine 'none'. JVM options: "
+                        + nodeOptions(plan) + ".");
+        if (systems.contains(ComparedSystem.SOFAJRAFT)) {
+            conditions.add("SOFAJRaft "
+                    + PeerServers.jraftVersion(Path.of(plan.peers())).orElseThrow()
+                    + ": default settings, except that it syncs votes and takes a snapshot every minute (Quorate also takes one by log size). It has"
+                    + " no client protocol, so it stands behind a pipelined TCP front. Its state machine uses the RocksDB release that SOFAJRaft"
+                    + " depends on, with Quorate's tuning, batched writes and no WAL. JVM options: "
+                    + String.join(" ", plan.jvmArgs())
+                    + ", without an application class archive.");
+        }
+        if (systems.contains(ComparedSystem.ETCD)) {
+            conditions.add("etcd " + PeerServers.etcdVersion().orElseThrow()
+                    + ": default settings, with pre-vote and a quota of 8 GiB. It takes one"
+                    + " gRPC call for each put, and keeps every revision in its own synced store instead of RocksDB, so it does more work than the"
+                    + " others. It has no heap limit and no JIT compiler.");
+        }
+        return conditions;
+    }
+
+    private static String nodeOptions(ComparePlan plan) {
+        List<String> command = JavaProcessSpec.of("node", StatelessNode.class, Path.of(""))
+                .withJvmArgs(plan.nodeJvmArgs())
+                .command();
+        String options = String.join(" ", command.subList(1, command.lastIndexOf("-cp")));
+        return options
+                + (options.contains("SharedArchiveFile") || options.contains("AOTCache")
+                        ? "; the class archive shortens its starts and restarts"
+                        : ", without an application class archive");
+    }
+
+    private static String text(String format, Object... values) {
+        return String.format(Locale.ROOT, format, values);
+    }
+}

@@ -1,0 +1,16 @@
+package io.quorate.cli.bench.compare;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+
+/** What the servers apply entries to. etcd always uses its own store, and is listed with {@link #ROCKSDB}. */
+public enum ComparedState {
+    ROCKSDB,
+    NONE;
+
+    @JsonValue
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,18 @@
+package io.quorate.cli.bench.compare;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+
+/** The systems that can be compared. */
+public enum ComparedSystem {
+    RAFT,
+    PAXOS,
+    SOFAJRAFT,
+    ETCD;
+
+    @JsonValue
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,117 @@
+package io.quorate.cli.bench.failover;
+
+import io.quorate.cli.bench.load.LoadClock;
+import io.quorate.cli.bench.measure.Median;
+import io.quorate.cli.bench.system.KeyValueCluster;
+import io.quorate.cli.process.ChildProcess;
+import io.quorate.cli.process.ProcessCluster;
+import io.quorate.cli.process.ProcessFailedException;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Transfers leadership and kills leaders of any system, while a client writes every millisecond. Unlike {@link FailoverBenchmark}, it does
+ * not wait for a restarted server to catch up.
+ */
+public final class LeaderChanges implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration BEFORE_TRANSFER = Duration.ofMillis(800);
+    private static final Duration AFTER_CHANGE = Duration.ofMillis(200);
+
+    private final KeyValueCluster cluster;
+    private final ProcessCluster processes;
+    private final LoadClock clock;
+    private final AuditedWriter writer;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("steady-writer"));
+
+    /**
+     * The longest time between two acknowledgements in each round.
+     *
+     * @param errors failed writes, and transfers after which the chosen server did not lead
+     */
+    public record Gaps(List<Double> millis, double p50Millis, double maxMillis, long errors) {
+        public static Gaps of(List<Double> millis, long errors) {
+            return new Gaps(List.copyOf(millis), Median.of(millis), Collections.max(millis), errors);
+        }
+    }
+
+    /** How many acknowledged writes were read, and how many of them were absent or had another value. */
+    public record ReadBack(long checked, long lost) {}
+
+    public LeaderChanges(KeyValueCluster cluster, ProcessCluster processes, LoadClock clock) {
+        this.cluster = cluster;
+        this.processes = processes;
+        this.clock = clock;
+        this.writer = new AuditedWriter(cluster);
+        timer.scheduleAtFixedRate(writer::write, 0, 1, TimeUnit.MILLISECONDS);
+    }
+
+    public Gaps transfers(int rounds) throws InterruptedException {
+        List<Double> gaps = new ArrayList<>();
+        long failedBefore = writer.failed();
+        int missed = 0;
+        for (int round = 0; round < rounds; round++) {
+            pause(BEFORE_TRANSFER);
+            int target = (cluster.leader() + 1) % KeyValueCluster.SERVERS;
+            writer.gap().begin(System.nanoTime());
+            cluster.transferTo(target);
+            awaitWrites();
+            gaps.add(writer.gap().longest(System.nanoTime()) / 1e6);
+            missed += cluster.leader() == target ? 0 : 1;
+        }
+        return Gaps.of(gaps, missed + writer.failed() - failedBefore);
+    }
+
+    /** Restarts each killed leader once writes succeed again. A round lasts for the interval, so it covers that server's return. */
+    public Gaps kills(int rounds, Duration interval) throws IOException, InterruptedException {
+        List<Double> gaps = new ArrayList<>();
+        long failedBefore = writer.failed();
+        awaitWrites();
+        for (int round = 0; round < rounds; round++) {
+            ChildProcess leader = processes.processes().get(cluster.leader());
+            long end = clock.nanoTime() + interval.toNanos();
+            writer.gap().begin(System.nanoTime());
+            leader.kill();
+            awaitWrites();
+            processes.restart(leader.name());
+            clock.sleepUntil(end);
+            gaps.add(writer.gap().longest(System.nanoTime()) / 1e6);
+        }
+        return Gaps.of(gaps, writer.failed() - failedBefore);
+    }
+
+    /** Stops writing, and reads every acknowledged write. */
+    public ReadBack readBack() throws InterruptedException {
+        timer.shutdown();
+        return writer.readBack();
+    }
+
+    private void awaitWrites() throws InterruptedException {
+        long start = System.nanoTime();
+        writer.gap().disturbed(start);
+        while (!writer.gap().isOver()) {
+            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+                throw new ProcessFailedException("no write succeeded for " + TIMEOUT.toSeconds() + " s");
+            }
+            pause(Duration.ofMillis(10));
+        }
+        pause(AFTER_CHANGE);
+    }
+
+    private void pause(Duration time) throws InterruptedException {
+        clock.sleepUntil(clock.nanoTime() + time.toNanos());
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
+    }
+}

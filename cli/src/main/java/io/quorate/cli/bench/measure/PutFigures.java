@@ -1,0 +1,29 @@
+package io.quorate.cli.bench.measure;
+
+import io.quorate.cli.bench.load.ErrorCount;
+import java.util.List;
+
+/**
+ * What a period of puts achieved and cost.
+ *
+ * @param serverCpuMicros the CPU time of all servers for one append
+ * @param clientCpuMicros the same of the load generator
+ * @param compilerCpuMicros the part of both that the JIT compilers used
+ * @param otherCores what the rest of the machine used meanwhile
+ * @param series the appends per second, second by second
+ */
+public record PutFigures(
+        double perSecond,
+        double p50Millis,
+        double p99Millis,
+        double maxMillis,
+        double serverCpuMicros,
+        double clientCpuMicros,
+        double compilerCpuMicros,
+        double otherCores,
+        List<ErrorCount> errors,
+        List<Long> series) {
+    public long errorCount() {
+        return errors.stream().mapToLong(ErrorCount::count).sum();
+    }
+}

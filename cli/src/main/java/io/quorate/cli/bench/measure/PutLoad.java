@@ -1,0 +1,113 @@
+package io.quorate.cli.bench.measure;
+
+import io.quorate.cli.bench.load.ErrorCount;
+import io.quorate.cli.bench.load.Interval;
+import io.quorate.cli.bench.load.LoadClock;
+import io.quorate.cli.bench.load.LoadGenerator;
+import io.quorate.cli.bench.load.LoadMode;
+import io.quorate.cli.bench.load.LoadRecorder;
+import io.quorate.cli.bench.load.OperationKind;
+import io.quorate.cli.bench.load.Workload;
+import io.quorate.cli.bench.system.KeyValueTarget;
+import io.quorate.cli.bench.system.ServerProcess;
+import io.quorate.cli.process.ProcessCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.HdrHistogram.Histogram;
+
+/** Puts incompressible values under uniformly random keys for a fixed time. Every instance makes the same choices. */
+public final class PutLoad {
+    public static final int VALUE_BYTES = 256;
+
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long DRAIN_NANOS = 30 * SECOND_NANOS;
+    /** There are so many that a block of a table rarely holds one twice. */
+    private final byte[][] values = new byte[4096][VALUE_BYTES];
+
+    private final AtomicLong sent = new AtomicLong();
+    private final ProcessCluster processes;
+    private final LoadClock clock;
+
+    public PutLoad(ProcessCluster processes, LoadClock clock) {
+        this.processes = processes;
+        this.clock = clock;
+        Arrays.stream(values).forEach(new SplittableRandom(1)::nextBytes);
+    }
+
+    /** One of the values, which the caller must not change. */
+    public byte[] value(long number) {
+        return values[(int) (number % values.length)];
+    }
+
+    /** Measures a closed loop. A single writer blocks on a thread of its own. */
+    public PutFigures run(KeyValueTarget target, long keys, int outstanding, Duration duration)
+            throws InterruptedException {
+        LoadMode mode = outstanding == 1 ? LoadMode.BLOCKING : LoadMode.CLOSED;
+        Workload workload = new Workload(OperationKind.APPEND, mode, outstanding, 1, 1, VALUE_BYTES, 1, 0);
+        CpuMeter meter = new CpuMeter(processes.processes().stream()
+                .map(server -> new ServerProcess(server.name(), server.pid()))
+                .toList());
+        CpuMeter.Sample before = meter.sample();
+        long start = clock.nanoTime();
+        LoadRecorder recorder = new LoadRecorder(start);
+        LoadGenerator generator = LoadGenerator.of(workload, (client, sequence) -> put(target, keys), recorder, clock);
+        Histogram latencies = new Histogram(3);
+        List<Long> series = new ArrayList<>();
+        List<ErrorCount> errors = new ArrayList<>();
+        long end = start;
+        generator.start();
+        for (long elapsed = 0; elapsed < duration.toNanos(); elapsed += SECOND_NANOS) {
+            clock.sleepUntil(start + Math.min(elapsed + SECOND_NANOS, duration.toNanos()));
+            end = clock.nanoTime();
+            Interval second = recorder.take(end);
+            latencies.add(second.latencies());
+            series.add(Math.round(second.requestsPerSecond()));
+            errors.addAll(second.errors());
+        }
+        CpuSplit cpu = meter.between(before, meter.sample());
+        double perSecond = latencies.getTotalCount() * 1e9 / (end - start);
+        // Late answers count for latency, so that a stall at the end is not hidden.
+        Interval late = drain(generator, recorder);
+        latencies.add(late.latencies());
+        errors.addAll(late.errors());
+        return figures(perSecond, LatencySummary.of(latencies), cpu, errors, series);
+    }
+
+    private CompletableFuture<Void> put(KeyValueTarget target, long keys) {
+        long number = sent.getAndIncrement();
+        return target.put(new SplittableRandom(number).nextLong(keys), value(number));
+    }
+
+    private Interval drain(LoadGenerator generator, LoadRecorder recorder) throws InterruptedException {
+        generator.stop();
+        long start = clock.nanoTime();
+        while (generator.unfinished() > 0 && clock.nanoTime() - start < DRAIN_NANOS) {
+            clock.sleepUntil(clock.nanoTime() + SECOND_NANOS / 100);
+        }
+        recorder.unanswered(generator.abandon());
+        return recorder.take(clock.nanoTime());
+    }
+
+    private static PutFigures figures(
+            double perSecond, LatencySummary latency, CpuSplit cpu, List<ErrorCount> errors, List<Long> series) {
+        double microsPerCore = perSecond == 0 ? 0 : 1e6 / perSecond;
+        double clientCores = cpu.processes().get(cpu.processes().size() - 1).cores();
+        return new PutFigures(
+                perSecond,
+                latency.p50Millis(),
+                latency.p99Millis(),
+                latency.maxMillis(),
+                (cpu.totalCores() - clientCores) * microsPerCore,
+                clientCores * microsPerCore,
+                cpu.compilerCores() * microsPerCore,
+                cpu.otherCores().orElse(0),
+                errors,
+                series);
+    }
+}

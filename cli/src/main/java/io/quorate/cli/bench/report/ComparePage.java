@@ -1,0 +1,129 @@
+package io.quorate.cli.bench.report;
+
+import io.quorate.cli.bench.compare.ComparePhase;
+import io.quorate.cli.bench.compare.CompareResult;
+import io.quorate.cli.bench.compare.ComparedState;
+import io.quorate.cli.bench.compare.TrialResult;
+import io.quorate.cli.bench.measure.PutFigures;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** A comparison with other systems as one self-contained HTML page. Each system has the same colour in every plot. */
+public final class ComparePage {
+    private final CompareResult result;
+    private final Markup page = new Markup();
+
+    private ComparePage(CompareResult result) {
+        this.result = result;
+    }
+
+    public static String html(CompareResult result) {
+        return "<!DOCTYPE html>\n" + new ComparePage(result).write();
+    }
+
+    private Markup write() {
+        HtmlReport.begin(page, "Quorate bench: compare");
+        page.element("h1", "Replicated writes, system by system");
+        page.element("p", result.startedAt() + " \u00b7 " + result.machine(), "class", "muted");
+        result.problems()
+                .forEach(problem -> page.open("p").element("strong", problem).close("p"));
+        for (ComparedState state : result.stateMachines()) {
+            page.element("h2", "State machine: " + state).open("section", "class", "cards");
+            plots(result.trialsWith(state));
+            page.close("section");
+            CompareTables.of(result, state).forEach(this::table);
+            page.element("p", CompareTables.LEGEND, "class", "muted");
+        }
+        page.element("h2", "Method and remaining differences").open("ul");
+        result.conditions().forEach(condition -> page.element("li", condition));
+        return page.close("ul").close("main").close("body").close("html");
+    }
+
+    private void plots(List<TrialResult> trials) {
+        for (ComparePhase phase : result.plan().phases()) {
+            List<TrialResult> loaded = trials.stream()
+                    .filter(trial -> trial.loads().containsKey(phase))
+                    .toList();
+            List<TrialResult> disturbed = trials.stream()
+                    .filter(trial -> trial.gaps().containsKey(phase))
+                    .toList();
+            if (!loaded.isEmpty()) {
+                throughput(phase, loaded);
+                ranges(
+                        phase.title() + ": latency, p50 and p99",
+                        loaded,
+                        trial -> List.of(
+                                trial.loads().get(phase).p50Millis(),
+                                trial.loads().get(phase).p99Millis()));
+            } else if (!disturbed.isEmpty()) {
+                ranges(phase.title() + ": gap in each round", disturbed, trial -> trial.gaps()
+                        .get(phase)
+                        .millis());
+            }
+        }
+    }
+
+    private void throughput(ComparePhase phase, List<TrialResult> trials) {
+        String title = phase.title() + ": throughput";
+        page.open("figure").element("figcaption", title).open("p", "class", "legend");
+        List<LineChart.Line> lines = new ArrayList<>();
+        long highest = 0;
+        for (TrialResult trial : trials) {
+            PutFigures load = trial.loads().get(phase);
+            page.open("span", "class", style(trial)).open("i").close("i");
+            page.text(trial.system() + " " + Figures.count(load.perSecond()) + "/s")
+                    .close("span");
+            List<LineChart.Point> points = IntStream.range(0, load.series().size())
+                    .mapToObj(second ->
+                            new LineChart.Point(second + 1, load.series().get(second)))
+                    .toList();
+            lines.add(new LineChart.Line(trial.system().toString(), style(trial), points));
+            highest = Math.max(highest, Collections.max(load.series()));
+        }
+        LineChart.Axis x =
+                new LineChart.Axis(Scale.exact(1, lines.get(0).points().size()), "seconds", Figures::count);
+        LineChart.Axis y = new LineChart.Axis(Scale.linear(0, highest), "appends per second", Figures::count);
+        page.close("p")
+                .add(new LineChart(title, x, y, lines, Double.NaN).markup())
+                .close("figure");
+    }
+
+    private void ranges(String title, List<TrialResult> trials, Function<TrialResult, List<Double>> millis) {
+        List<RowChart.Row> rows = new ArrayList<>();
+        double highest = 0;
+        for (TrialResult trial : trials) {
+            List<Double> values = millis.apply(trial);
+            double max = Collections.max(values);
+            String name = trial.system().toString();
+            rows.add(new RowChart.Row(
+                    name,
+                    Figures.millis(max) + " ms",
+                    List.of(new RowChart.Bar(Collections.min(values), max, style(trial), true, name)),
+                    values.stream()
+                            .map(value -> new RowChart.Mark(value, style(trial), Figures.millis(value) + " ms"))
+                            .toList()));
+            highest = Math.max(highest, max);
+        }
+        RowChart chart = new RowChart(title, Scale.linear(0, highest), "milliseconds", Figures::count, rows);
+        page.open("figure").element("figcaption", title).add(chart.markup()).close("figure");
+    }
+
+    private void table(List<List<String>> rows) {
+        page.open("div", "class", "scroll", "style", "margin-top: 16px").open("table");
+        for (int row = 0; row < rows.size(); row++) {
+            page.open("tr");
+            for (String cell : rows.get(row)) {
+                page.element(row == 0 ? "th" : "td", cell);
+            }
+            page.close("tr");
+        }
+        page.close("table").close("div");
+    }
+
+    private static String style(TrialResult trial) {
+        return ReportCharts.style(trial.system().ordinal());
+    }
+}
