@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.ShardCondition;
+import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.node.ClusterLook;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.quorate.cli.command.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.command.support.ShardCondition;
+import io.quorate.statemachine.cluster.admin.ShardCondition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -10,7 +10,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Outage;
-import io.quorate.cli.command.support.ShardCondition;
+import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.logapp.LogPage;
 import io.quorate.statemachine.subscribe.SameShard;

@@ -5,7 +5,7 @@ import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.OnOneShard;
-import io.quorate.cli.command.support.ShardCondition;
+import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.service.AdminException;

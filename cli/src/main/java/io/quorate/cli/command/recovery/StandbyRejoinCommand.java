@@ -9,7 +9,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.JsonText;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
-import io.quorate.cli.command.support.ShardCondition;
+import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.node.ClusterObjects;

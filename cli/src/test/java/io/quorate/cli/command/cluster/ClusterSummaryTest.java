@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.cluster.ClusterSummary.State;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.ShardCondition;
+import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.node.ClusterLook;
 import java.util.ArrayList;
 import java.util.List;

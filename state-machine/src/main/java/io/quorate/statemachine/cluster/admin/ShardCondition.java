@@ -1,4 +1,4 @@
-package io.quorate.cli.command.support;
+package io.quorate.statemachine.cluster.admin;
 
 import static io.quorate.wal.log.LogStatus.MAX_LAG_ENTRIES;
 
@@ -125,7 +125,7 @@ public record ShardCondition(
     }
 
     /** By the word of the latest leader, else of whoever has the latest word, else of the metadata. */
-    private static JsonNode members(List<JsonNode> replicas, JsonNode listed) {
+    public static JsonNode members(List<JsonNode> replicas, JsonNode listed) {
         return replicas.stream()
                 .filter(replica -> !replica.path("peers").isEmpty())
                 .max(Comparator.comparing(ShardCondition::leads)
