@@ -108,6 +108,11 @@ public final class StripeKeeper implements AutoCloseable {
         PeriodicWork.start(scrubber, "the check of striped objects", this::check, LOOK_SECONDS, TimeUnit.SECONDS);
     }
 
+    /** Returns how many parts of its striped objects a shard's leader found missing at its last survey. */
+    public static long missingParts(HostedShard shard) {
+        return StripeMetrics.missing(shard);
+    }
+
     private interface Work {
         void on(HostedShard shard, StripedStore store) throws IOException;
     }

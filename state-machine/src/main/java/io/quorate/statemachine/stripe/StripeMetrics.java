@@ -1,5 +1,6 @@
 package io.quorate.statemachine.stripe;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.metrics.MetricName;
@@ -31,7 +32,17 @@ final class StripeMetrics {
         count("damages", 0);
     }
 
+    static long missing(HostedShard shard) {
+        return shard.metrics().getMetrics().get(name(shard, "missing.seats")) instanceof Gauge<?> gauge
+                ? ((Number) gauge.getValue()).longValue()
+                : 0;
+    }
+
     private String name(String what) {
+        return name(shard, what);
+    }
+
+    private static String name(HostedShard shard, String what) {
         return MetricName.of("quorate.stripe." + what)
                 .with("shard", shard.descriptor().shard().value())
                 .toString();

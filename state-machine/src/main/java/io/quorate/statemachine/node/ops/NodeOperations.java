@@ -362,6 +362,11 @@ public final class NodeOperations implements AdminHandler {
         answer.putArray("shards");
         unopened.current().forEach((shard, why) -> answer.withObjectProperty(NodeProblems.UNOPENED)
                 .put(shard.value(), why));
+        if (arguments.has(BriefStatus.ARGUMENT)) {
+            node.host().ifPresent(host -> BriefStatus.addTo(answer, host, arguments.get(BriefStatus.ARGUMENT)));
+            statusFields.forEach((field, value) -> answer.set(field, value.get()));
+            return answer;
+        }
         boolean all = !arguments.has("shard");
         List<String> wanted = List.of(arguments.path("shard").asText(), MetadataShard.ID.value());
         Set<String> others = new TreeSet<>();
