@@ -2,8 +2,11 @@ package io.quorate.server;
 
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.failover.Failover;
+import io.quorate.server.api.ClusterApi;
 import io.quorate.server.health.HealthCheck;
+import io.quorate.server.http.HttpRoute;
 import io.quorate.server.http.NodeHttpServer;
+import io.quorate.server.http.NodeRoutes;
 import io.quorate.server.http.WalEndpoint;
 import io.quorate.server.metrics.CertificateMetrics;
 import io.quorate.server.metrics.DiskMetrics;
@@ -14,7 +17,9 @@ import io.quorate.server.metrics.PlannerMetrics;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.server.net.PortBinding;
 import io.quorate.server.tls.TlsMaterial;
+import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.ship.HttpShipping;
@@ -22,7 +27,10 @@ import io.quorate.topology.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +51,11 @@ public final class QuorateServer implements AutoCloseable {
     private final Duration drainTimeout;
     private final HealthCheck health;
     private final MetricRegistry metrics = new MetricRegistry();
+    private final ClusterApi api = new ClusterApi();
 
     // Each is set once during the start, while HTTP threads may already read it.
     private volatile Optional<NodeHttpServer> http = Optional.empty();
+    private volatile Optional<NodeHttpServer> probes = Optional.empty();
     private volatile Optional<QuorateNode> node = Optional.empty();
     private volatile Optional<Failover> failover = Optional.empty();
 
@@ -84,12 +94,16 @@ public final class QuorateServer implements AutoCloseable {
         if (settings.http.isPresent()) {
             http = Optional.of(startHttp(settings, tls));
         }
+        if (settings.probes.isPresent()) {
+            probes = Optional.of(startProbes(settings.probes.get(), tls));
+        }
         QuorateNode opened = PortBinding.start(
                 "listen", "listen", ListenAddress.parse(settings.node.listen()), settings.node::start);
         node = Optional.of(opened);
         failover = settings.failover.map(timings -> Failover.start(opened, timings.get()));
         failover.ifPresent(started -> new HealthMetrics(metrics, started).register());
         failover.ifPresent(started -> PlannerMetrics.register(metrics, started::activity));
+        NodeModules.attach(opened, api);
         health.watch(opened.identity().peer(), opened::host, opened::problem);
         log.info("[{}] started, incarnation {}", name, opened.identity().incarnation());
     }
@@ -105,11 +119,22 @@ public final class QuorateServer implements AutoCloseable {
         WalEndpoint standbys = new WalEndpoint(
                 settings.node.shipping().http().map(HttpShipping::seal), () -> node.flatMap(QuorateNode::standbys));
         MetricsPage page = new MetricsPage(metrics, health, settings.metricsLevel);
+        List<HttpRoute> routes = new ArrayList<>(NodeRoutes.of(health, page, standbys));
+        routes.addAll(api.routes());
+        AccessControl whileStarting = new AccessControl(name, settings.node.access());
+        Supplier<AccessControl> access = () -> node.map(QuorateNode::access).orElse(whileStarting);
         return PortBinding.start(
-                "http",
-                "serve HTTP",
+                "http", "serve HTTP", address, () -> NodeHttpServer.start(address.resolve(), tls, access, routes));
+    }
+
+    private NodeHttpServer startProbes(ListenAddress address, Optional<TlsMaterial> tls) throws IOException {
+        Optional<TlsMaterial> oneSided = tls.map(material -> new TlsMaterial(material.keys(), material.trust(), false));
+        AccessControl anyone = new AccessControl(name, Optional.empty());
+        return PortBinding.start(
+                "probes",
+                "serve probes",
                 address,
-                () -> NodeHttpServer.start(address.resolve(), tls, health, page, standbys));
+                () -> NodeHttpServer.start(address.resolve(), oneSided, () -> anyone, NodeRoutes.probes(health)));
     }
 
     /** Returns the node. Close the server instead of the node, so that leadership is handed over. */
@@ -151,6 +176,7 @@ public final class QuorateServer implements AutoCloseable {
             }
         } finally {
             http.ifPresent(NodeHttpServer::close);
+            probes.ifPresent(NodeHttpServer::close);
         }
     }
 

@@ -22,6 +22,7 @@ public final class ServerBuilder {
     // QuorateServer reads these only while it starts.
     final NodeBuilder node;
     Optional<ListenAddress> http = Optional.empty();
+    Optional<ListenAddress> probes = Optional.empty();
     Optional<Supplier<HealthSettings>> failover = Optional.empty();
     MetricsLevel metricsLevel = MetricsLevel.FULL;
     Duration drainTimeout = Duration.ofSeconds(10);
@@ -38,6 +39,15 @@ public final class ServerBuilder {
      */
     public ServerBuilder http(String hostAndPort) {
         this.http = Optional.of(ListenAddress.parse(hostAndPort));
+        return this;
+    }
+
+    /**
+     * Serves only {@code /health} and {@code /ready}, without details, on a port of their own. It follows the rules of {@link #http},
+     * but never asks for a client certificate.
+     */
+    public ServerBuilder probes(String hostAndPort) {
+        this.probes = Optional.of(ListenAddress.parse(hostAndPort));
         return this;
     }
 
@@ -82,6 +92,7 @@ public final class ServerBuilder {
      */
     public QuorateServer start() throws IOException {
         http.ifPresent(this::checkHttp);
+        probes.ifPresent(this::checkHttp);
         return QuorateServer.start(this);
     }
 

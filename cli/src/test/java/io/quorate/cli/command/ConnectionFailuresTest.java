@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.http.BareHttp;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.server.health.HealthCheck;
@@ -148,7 +149,7 @@ class ConnectionFailuresTest {
     void aPortForHttpIsTakenForWhatItIs() throws Exception {
         HealthCheck health = new HealthCheck(new NodeId("n1"));
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (NodeHttpServer http = NodeHttpServer.start(
+        try (NodeHttpServer http = BareHttp.start(
                 free, Optional.empty(), health, new MetricsPage(new MetricRegistry(), health), WalEndpoint.CLOSED)) {
             CommandRun run =
                     runAt("127.0.0.1:" + http.address().getPort(), "1h", List.of("kv", "put", "orders", "k", "v"));

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class NodeHttpServerTest {
+    private static final int MORE_THAN_THREADS = 200;
     private static final PeerId N1 = new PeerId(new NodeId("n1"), new Incarnation(0xabc));
 
     @TempDir
@@ -59,7 +60,7 @@ class NodeHttpServerTest {
 
     private NodeHttpServer start(int port, Optional<TlsMaterial> tls) throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-        server = NodeHttpServer.start(address, tls, health, metrics, WalEndpoint.CLOSED);
+        server = BareHttp.start(address, tls, health, metrics, WalEndpoint.CLOSED);
         return server;
     }
 
@@ -157,7 +158,7 @@ class NodeHttpServerTest {
         start(0, Optional.empty());
         List<Socket> slow = new ArrayList<>();
         try {
-            for (int i = 0; i < NodeHttpServer.THREADS + 8; i++) {
+            for (int i = 0; i < MORE_THAN_THREADS; i++) {
                 Socket socket = new Socket(
                         InetAddress.getLoopbackAddress(), server.address().getPort());
                 slow.add(socket);
@@ -204,17 +205,19 @@ class NodeHttpServerTest {
 
     /** Returns once a thread of the server has the request, whose body never comes. */
     private void beginToShip(Socket socket, Map<String, String> headers) throws IOException {
-        StringBuilder head = new StringBuilder("POST " + HttpShipping.PATH + " HTTP/1.1\r\n");
+        StringBuilder head = new StringBuilder("POST " + HttpShipping.PATH + " HTTP/1.1\r\nHost: n1\r\n");
         headers.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
         socket.connect(server.address());
         socket.getOutputStream().write((head + "Expect: 100-continue\r\nContent-Length: 1\r\n\r\n").getBytes(US_ASCII));
-        assertThat(socket.getInputStream().readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 100");
+        assertThat(socket.getInputStream().readNBytes(12))
+                .asString(US_ASCII)
+                .isEqualTo(headers.isEmpty() ? "HTTP/1.1 401" : "HTTP/1.1 100");
     }
 
     @Test
     void neitherSlowStrangersNorAFewOtherShardsTakeTheRoomOfASender() throws Exception {
         ShipSeal seal = new ShipSeal(new byte[32], InstantSource.system());
-        server = NodeHttpServer.start(
+        server = BareHttp.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.empty(),
                 health,
@@ -223,7 +226,7 @@ class NodeHttpServerTest {
         byte[] body = {1};
         List<Socket> slow = new ArrayList<>();
         try {
-            for (int i = 0; i < NodeHttpServer.THREADS - 1; i++) {
+            for (int i = 0; i < MORE_THAN_THREADS; i++) {
                 slow.add(new Socket());
                 beginToShip(slow.get(i), i < 4 ? seal.seal(body, seal.token()) : Map.of());
             }
@@ -246,7 +249,7 @@ class NodeHttpServerTest {
     void aPortInUseIsNamed() throws Exception {
         start(0, Optional.empty());
         InetSocketAddress taken = server.address();
-        assertThatThrownBy(() -> NodeHttpServer.start(taken, Optional.empty(), health, metrics, WalEndpoint.CLOSED))
+        assertThatThrownBy(() -> BareHttp.start(taken, Optional.empty(), health, metrics, WalEndpoint.CLOSED))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(Integer.toString(taken.getPort()))
                 .hasMessageContaining("is another process using the port?");

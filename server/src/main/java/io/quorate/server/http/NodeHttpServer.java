@@ -1,81 +1,57 @@
 package io.quorate.server.http;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsParameters;
-import com.sun.net.httpserver.HttpsServer;
-import io.quorate.server.health.HealthCheck;
-import io.quorate.server.health.NodeHealth;
-import io.quorate.server.metrics.MetricsPage;
 import io.quorate.server.tls.TlsMaterial;
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.raft.TlsFiles;
-import io.quorate.statemachine.ship.HttpShipping;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLParameters;
+import java.util.function.Supplier;
+import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.server.AbstractConnectionFactory;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves a node's pages by the JDK's own HTTP server. Up to {@value #THREADS} threads, at most 64 requests waiting; beyond that connections are closed.
- * A client that takes longer than {@value #REQUEST_SECONDS} seconds to send its request, or than {@value #RESPONSE_SECONDS} to take the
- * answer, is cut off, so that it gives its thread back. A sender that has shown the shipping key may take longer, as long as its body
- * never stalls for {@value #REQUEST_SECONDS} seconds.
+ * Serves a table of routes on one port. Threads start on demand. There may be more of them than all {@linkplain Lane lanes} together
+ * can block, so a probe always finds one.
  */
 public final class NodeHttpServer implements AutoCloseable {
+    /** How long a client may take to send a body or to read a response. */
+    static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(10);
+
+    static final int MAX_HEADER_BYTES = 16 << 10;
+
     private static final Logger log = LoggerFactory.getLogger(NodeHttpServer.class);
-    public static final int THREADS = 32;
+    private static final int MAX_CONNECTIONS = 1024;
+    private static final int SPARE_THREADS = 16;
+    private static final int KEEP_ALIVE_MILLIS = 30_000;
+    private static final int KEEP_ALIVE_AT_LIMIT_MILLIS = 1000;
+    private static final int STOP_MILLIS = 500;
 
-    /** Each is whole in memory until its client has it. */
-    private static final int PAGES_AT_ONCE = 4;
+    private final Server server;
+    private final InetSocketAddress address;
 
-    private static final int WAITING = 64;
-    private static final int REQUEST_SECONDS = 10;
-    /** For a signed request that keeps arriving; {@link RequestDeadlines} ends all others long before. */
-    private static final int LONGEST_REQUEST_SECONDS = 7200;
-
-    static final int RESPONSE_SECONDS = 5;
-    private static final String JSON = "application/json; charset=utf-8";
-    private static final String TEXT = "text/plain; charset=utf-8";
-
-    static {
-        // the JDK's server knows no other way to be told, and reads these once, before its first instance
-        limit("sun.net.httpserver.maxReqTime", LONGEST_REQUEST_SECONDS);
-        limit("sun.net.httpserver.maxRspTime", RESPONSE_SECONDS);
-    }
-
-    private final Semaphore pages = new Semaphore(PAGES_AT_ONCE, true);
-    private final RequestDeadlines deadlines = new RequestDeadlines(Duration.ofSeconds(REQUEST_SECONDS));
-    private final HttpServer server;
-    private final ThreadPoolExecutor threads;
-    private final HealthCheck health;
-    private final MetricsPage metrics;
-    private final WalEndpoint standbys;
-
-    private NodeHttpServer(HttpServer server, HealthCheck health, MetricsPage metrics, WalEndpoint standbys) {
-        this.standbys = standbys;
+    private NodeHttpServer(Server server, InetSocketAddress address) {
         this.server = server;
-        this.health = health;
-        this.metrics = metrics;
-        this.threads = new ThreadPoolExecutor(
-                THREADS, THREADS, 30, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING), DaemonThreads.named("http"));
-        threads.allowCoreThreadTimeOut(true);
-    }
-
-    private static void limit(String property, int seconds) {
-        if (System.getProperty(property) == null) { // the operator's own word goes first
-            System.setProperty(property, Integer.toString(seconds));
-        }
+        this.address = address;
     }
 
     /**
@@ -87,132 +63,119 @@ public final class NodeHttpServer implements AutoCloseable {
     public static NodeHttpServer start(
             InetSocketAddress address,
             Optional<TlsMaterial> tls,
-            HealthCheck health,
-            MetricsPage metrics,
-            WalEndpoint standbys)
+            Supplier<AccessControl> access,
+            List<HttpRoute> routes)
             throws IOException {
-        HttpServer bound;
-        try {
-            bound = tls.isPresent()
-                    ? secured(HttpsServer.create(address, WAITING), tls.get())
-                    : HttpServer.create(address, WAITING);
-        } catch (IOException e) {
-            throw new IOException(
-                    "cannot serve HTTP at " + address + ": " + e.getMessage() + "; is another process using the port?",
-                    e);
-        }
-        NodeHttpServer http = new NodeHttpServer(bound, health, metrics, standbys);
-        bound.createContext("/", http::handle);
-        bound.setExecutor(http.deadlines.around(http.threads));
-        bound.start();
-        return http;
+        return start(address, tls, new RequestGuard(address, tls, access), routes);
     }
 
-    private static HttpServer secured(HttpsServer server, TlsMaterial tls) {
-        server.setHttpsConfigurator(new HttpsConfigurator(tls.context()) {
+    static NodeHttpServer start(
+            InetSocketAddress address, Optional<TlsMaterial> tls, RequestGuard guard, List<HttpRoute> routes)
+            throws IOException {
+        Server server = new Server(threads(), new ScheduledExecutorScheduler("http-timer", true), null);
+        ServerConnector connector = connector(
+                server,
+                address,
+                tls.map(material -> secured(material, guard.access().isEnforced())));
+        Dispatcher dispatcher = new Dispatcher(routes, guard);
+        server.setHandler(new Handler.Abstract() {
             @Override
-            public void configure(HttpsParameters parameters) {
-                SSLParameters wanted = getSSLContext().getDefaultSSLParameters();
-                wanted.setNeedClientAuth(tls.mutual());
-                wanted.setProtocols(new String[] {TlsFiles.PROTOCOL});
-                parameters.setSSLParameters(wanted);
+            public boolean handle(Request request, Response response, Callback callback) {
+                dispatcher.handle(request, response, callback);
+                return true;
             }
         });
-        return server;
+        server.setErrorHandler(Dispatcher::handleError);
+        try {
+            server.start();
+        } catch (Exception e) {
+            stop(server);
+            throw new IOException(
+                    "cannot serve HTTP at " + address + ": "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage()
+                            + "; is another process using the port?",
+                    e);
+        }
+        return new NodeHttpServer(server, new InetSocketAddress(address.getAddress(), connector.getLocalPort()));
+    }
+
+    private static QueuedThreadPool threads() {
+        int blocked = WalEndpoint.MOST_AT_ONCE
+                + Arrays.stream(Lane.values())
+                        .mapToInt(lane -> lane.maxRunning + lane.maxWaiting)
+                        .sum();
+        QueuedThreadPool threads = new QueuedThreadPool(blocked + SPARE_THREADS, 2, KEEP_ALIVE_MILLIS);
+        threads.setName("http");
+        threads.setDaemon(true);
+        threads.setReservedThreads(0);
+        threads.setMaxEvictCount(SPARE_THREADS);
+        threads.setStopTimeout(STOP_MILLIS);
+        return threads;
+    }
+
+    private static ServerConnector connector(
+            Server server, InetSocketAddress address, Optional<SslContextFactory.Server> tls) {
+        HttpConfiguration http = new HttpConfiguration();
+        http.setSendServerVersion(false);
+        http.setRequestHeaderSize(MAX_HEADER_BYTES);
+        http.setIdleTimeout(CLIENT_TIMEOUT.toMillis());
+        http.setHeaderCacheCaseSensitive(true); // tokens differ by case
+        // A key may hold any bytes. Routes match the raw path and none maps it to a file, so no path is ambiguous here.
+        http.setUriCompliance(UriCompliance.UNSAFE.without(
+                "KEYS", UriCompliance.Violation.USER_INFO, UriCompliance.Violation.FRAGMENT));
+        // Probes and scrapers use addresses that the certificate need not name. RequestGuard checks the host for the
+        // other routes.
+        tls.ifPresent(secured -> http.addCustomizer(new SecureRequestCustomizer(false)));
+        ServerConnector connector = new ServerConnector(
+                server,
+                null,
+                null,
+                null,
+                0,
+                1,
+                AbstractConnectionFactory.getFactories(tls.orElse(null), new HttpConnectionFactory(http)));
+        connector.setHost(address.getAddress().getHostAddress());
+        connector.setPort(address.getPort());
+        connector.setIdleTimeout(KEEP_ALIVE_MILLIS);
+        connector.setAcceptQueueSize(MAX_CONNECTIONS);
+        server.addConnector(connector);
+        NetworkConnectionLimit limit = new NetworkConnectionLimit(MAX_CONNECTIONS, connector);
+        limit.setEndPointIdleTimeout(KEEP_ALIVE_AT_LIMIT_MILLIS);
+        server.addBean(limit);
+        return connector;
+    }
+
+    /** With an access policy the certificate is optional, because the holder of a token has none. */
+    private static SslContextFactory.Server secured(TlsMaterial tls, boolean hasPolicy) {
+        SslContextFactory.Server factory = new SslContextFactory.Server();
+        factory.setSslContext(tls.context());
+        factory.setIncludeProtocols(TlsFiles.PROTOCOL);
+        factory.setNeedClientAuth(tls.mutual() && !hasPolicy);
+        factory.setWantClientAuth(tls.mutual() && hasPolicy);
+        return factory;
     }
 
     /** Where it serves, with the port that was taken. */
     public InetSocketAddress address() {
-        return server.getAddress();
+        return address;
     }
-
-    private void handle(HttpExchange exchange) throws IOException {
-        String path = exchange.getRequestURI().getPath();
-        deadlines.suspend();
-        try (exchange) {
-            if (path.equals(HttpShipping.PATH) && exchange.getRequestMethod().equals("POST")) {
-                WalEndpoint.Answer answer = standbys.take(exchange, deadlines.renewing(exchange.getRequestBody()));
-                deadlines.renew(); // closing the exchange reads what is left of the body
-                reply(exchange, answer);
-                return;
-            }
-            pages.acquireUninterruptibly();
-            try {
-                Page page = page(exchange, path);
-                deadlines.renew();
-                reply(exchange, page);
-            } finally {
-                pages.release();
-            }
-        }
-    }
-
-    private Page page(HttpExchange exchange, String path) throws IOException {
-        try {
-            return page(
-                    exchange.getRequestMethod(),
-                    path,
-                    exchange.getRequestHeaders().getFirst("Accept"));
-        } catch (RuntimeException e) {
-            log.error("page {} failed", path, e);
-            return new Page(500, TEXT, "failed: " + e.getMessage() + "; the node's log has more\n");
-        }
-    }
-
-    private Page page(String method, String path, String accept) throws IOException {
-        if (!method.equals("GET") && !method.equals("HEAD")) {
-            return new Page(405, TEXT, method + " is not allowed: pages are only read here\n");
-        }
-        switch (path) {
-            case "/health" -> {
-                NodeHealth now = health.look();
-                return new Page(now.healthy() ? 200 : 503, JSON, now.toJson() + "\n");
-            }
-            case "/ready" -> {
-                NodeHealth now = health.look();
-                return new Page(now.ready() ? 200 : 503, JSON, now.toJson() + "\n");
-            }
-            case "/metrics" -> {
-                String type = MetricsPage.contentType(accept);
-                StringWriter text = new StringWriter();
-                metrics.write(text, type);
-                return new Page(200, type, text.toString());
-            }
-            default -> {
-                return new Page(404, TEXT, "no page " + path + "; there are /metrics, /health, /ready\n");
-            }
-        }
-    }
-
-    private static void reply(HttpExchange exchange, WalEndpoint.Answer answer) throws IOException {
-        exchange.getResponseHeaders().set("Content-Type", answer.type());
-        exchange.sendResponseHeaders(answer.status(), answer.body().length);
-        exchange.getResponseBody().write(answer.body());
-    }
-
-    private static void reply(HttpExchange exchange, Page page) throws IOException {
-        byte[] bytes = page.body().getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", page.type());
-        exchange.getResponseHeaders().set("Cache-Control", "no-store");
-        if (page.status() == 405) {
-            exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-        }
-        if (exchange.getRequestMethod().equals("HEAD")) {
-            exchange.getResponseHeaders().set("Content-Length", Integer.toString(bytes.length));
-            exchange.sendResponseHeaders(page.status(), -1);
-        } else {
-            exchange.sendResponseHeaders(page.status(), bytes.length);
-            exchange.getResponseBody().write(bytes);
-        }
-    }
-
-    private record Page(int status, String type, String body) {}
 
     /** Stops at once; requests under way are cut off. */
     @Override
     public void close() {
-        server.stop(0);
-        threads.shutdownNow();
-        deadlines.close();
+        stop(server);
+    }
+
+    private static void stop(Server server) {
+        boolean interrupted = Thread.interrupted(); // or Jetty would stop only half-way
+        try {
+            server.stop();
+        } catch (Exception e) {
+            log.warn("the HTTP server did not stop cleanly", e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 }

@@ -73,6 +73,15 @@ public final class NodeCertificate {
         }
     }
 
+    /** Returns whether clients accept the certificate for a name or an IP address. */
+    public boolean isFor(String host) {
+        try {
+            return covers(host);
+        } catch (CertificateParsingException | InvalidNameException damaged) {
+            return false;
+        }
+    }
+
     private boolean allows(String usage) throws CertificateParsingException {
         List<String> usages = own.getExtendedKeyUsage();
         return usages == null || usages.contains(usage) || usages.contains(ANY_USAGE);

@@ -170,6 +170,10 @@ public final class NodeBuilder {
         return tls;
     }
 
+    public Optional<AccessPolicy> access() {
+        return access;
+    }
+
     public ShippingConfig shipping() {
         return shipping;
     }

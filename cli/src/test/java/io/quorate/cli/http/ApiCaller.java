@@ -1,0 +1,100 @@
+package io.quorate.cli.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Calls one node over HTTP, and checks every answer against the OpenAPI document. Relative paths start at {@code /api/v1/}. */
+record ApiCaller(HttpClient client, String origin, OpenApiDocument document, Map<String, String> headers) {
+    record Exchange(HttpResponse<byte[]> response) {
+        int status() {
+            return response.statusCode();
+        }
+
+        String header(String name) {
+            return response.headers().firstValue(name).orElse("");
+        }
+
+        String text() {
+            return new String(response.body(), StandardCharsets.UTF_8);
+        }
+
+        JsonNode json() {
+            return parse(response.body());
+        }
+
+        String at(String pointer) {
+            return json().at(pointer).asText();
+        }
+
+        Exchange expect(int status) {
+            assertThat(status()).as("%s: %s", response.request(), text()).isEqualTo(status);
+            return this;
+        }
+
+        Exchange expect(int status, String text) {
+            assertThat(expect(status).text()).contains(text);
+            return this;
+        }
+    }
+
+    static JsonNode parse(byte[] json) {
+        try {
+            return new ObjectMapper().readTree(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    ApiCaller with(String header, String value) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.put(header, value);
+        return new ApiCaller(client, origin, document, all);
+    }
+
+    Exchange get(String path) {
+        return send("GET", path, new byte[0]);
+    }
+
+    Exchange delete(String path) {
+        return send("DELETE", path, new byte[0]);
+    }
+
+    Exchange put(String path, String value) {
+        return send("PUT", path, value.getBytes(StandardCharsets.UTF_8));
+    }
+
+    Exchange post(String path, String json) {
+        return json("POST", path, json);
+    }
+
+    /** Sends JSON that is written with single quotes. */
+    Exchange json(String method, String path, String json) {
+        return with("Content-Type", "application/json")
+                .send(method, path, json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    }
+
+    Exchange send(String method, String path, byte[] body) {
+        URI uri = URI.create(origin + (path.startsWith("/") ? "" : "/api/v1/") + path);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(Duration.ofMinutes(1))
+                .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
+        headers.forEach(request::header);
+        Exchange answer = new Exchange(client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+                .join());
+        document.check(method, uri.getRawPath(), body, answer);
+        return answer;
+    }
+}

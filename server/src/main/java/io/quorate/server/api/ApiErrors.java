@@ -1,0 +1,66 @@
+package io.quorate.server.api;
+
+import io.quorate.server.http.HttpProblem;
+import io.quorate.statemachine.kv.client.KvWriteException;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.RejectReason;
+
+/** Gives the cluster's errors their HTTP status. Status 503 invites a retry, so a change that may have happened never has it. */
+final class ApiErrors {
+    private ApiErrors() {}
+
+    /** @param changed whether a step of the workflow changed something, or may have */
+    static HttpProblem of(AdminException failure, boolean changed) {
+        int status =
+                switch (failure.error()) {
+                    case "INVALID" -> 400;
+                    case "UNKNOWN_SHARD", "UNKNOWN_PEER", "UNKNOWN_NODE" -> 404;
+                    case "FAILED", "METADATA_DAMAGED", "INTERNAL" -> 500;
+                    case "UNSUPPORTED", "UNKNOWN_OPERATION" -> 501;
+                    case "WRONG_SETTINGS", "PERMISSION_DENIED" -> 502;
+                    case "UNREACHABLE",
+                            "NO_NODE",
+                            "NO_ANSWER",
+                            "NO_LEADER",
+                            "NOT_LEADER",
+                            "METADATA_UNAVAILABLE",
+                            "BEHIND",
+                            "CHANGING",
+                            "REMOVING",
+                            "NO_CLUSTER",
+                            "NOT_INITIALIZED",
+                            "INTERRUPTED" -> changed ? 504 : 503;
+                    case "INDETERMINATE" -> 504;
+                    default -> 409;
+                };
+        return changed || status == 504
+                ? HttpProblem.indeterminate(
+                        status,
+                        failure.error(),
+                        failure.getMessage() + "; it may be partly or wholly done, and the request may be repeated")
+                : new HttpProblem(status, failure.error(), failure.getMessage());
+    }
+
+    static HttpProblem of(KvWriteException failure) {
+        if (failure.mayHaveHappened()) {
+            return HttpProblem.indeterminate(504, "INDETERMINATE", failure.getMessage());
+        }
+        return failure.outcome() instanceof AppendOutcome.Rejected rejected
+                ? of(rejected.reason(), rejected.message())
+                : new HttpProblem(409, "REFUSED", failure.getMessage());
+    }
+
+    static HttpProblem of(RejectReason reason, String message) {
+        int status =
+                switch (reason) {
+                    case INVALID -> 400;
+                    case UNKNOWN_SHARD -> 404;
+                    case TOO_LARGE -> 413;
+                    case PERMISSION_DENIED -> 502;
+                    case DEADLINE, SESSION_EXPIRED -> 503;
+                    default -> reason.retryable() ? 503 : 409;
+                };
+        return new HttpProblem(status, reason.name(), message);
+    }
+}

@@ -1,0 +1,116 @@
+package io.quorate.server.api;
+
+import io.quorate.server.http.HttpCall;
+import io.quorate.server.http.HttpReply;
+import io.quorate.server.http.HttpRoute;
+import io.quorate.server.http.Lane;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.kv.client.KvWriteException;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadUnavailableException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The route table of the cluster API. It is a module of the node: while the node does not serve, its routes answer 503. Thread-safe. */
+public final class ClusterApi implements NodeModule {
+    private static final String PREFIX = "/api/v1/";
+    private static final String KEY = "shards/{shard}/keys/{key...}";
+
+    private Optional<ModuleContext> node = Optional.empty();
+    /** Opened by the first request, so that a node whose API is unused pays nothing for it. */
+    private Optional<ClusterGateway> gateway = Optional.empty();
+
+    private interface Operation {
+        HttpReply answer(ClusterGateway cluster, HttpCall call);
+    }
+
+    public List<HttpRoute> routes() {
+        return List.of(
+                HttpRoute.open(PREFIX + "openapi.json", call -> document()),
+                status("replication/topology", ReplicationApi::topology),
+                status("replication/health", ReplicationApi::health),
+                admin("POST", "replication/failover", ReplicationApi::transfer),
+                admin("POST", "replication/promote", ReplicationApi::promote),
+                admin("POST", "replication/demote", ReplicationApi::demote),
+                admin("POST", "replication/replicas", ReplicationApi::addReplica),
+                admin("DELETE", "replication/replicas", ReplicationApi::removeReplica, "shard", "node"),
+                status("shards", ShardApi::list),
+                admin("POST", "shards", ShardApi::create),
+                status("shards/{shard}", ShardApi::get),
+                admin("DELETE", "shards/{shard}", ShardApi::remove, ApiInput.CONFIRM),
+                status("shards/{shard}/slots", ShardApi::listSlots, ApiInput.TIMEOUT),
+                admin("POST", "shards/{shard}/slots", ShardApi::createSlot),
+                admin("PATCH", "shards/{shard}/slots/{slot}", ShardApi::changeSlot),
+                admin("DELETE", "shards/{shard}/slots/{slot}", ShardApi::dropSlot, ApiInput.CONFIRM),
+                route("GET", "shards/{shard}/keys", AccessRole.READER, Lane.KEYS, KeyApi.LIST_PARAMETERS, KeyApi::list),
+                route("GET", KEY, AccessRole.READER, Lane.KEYS, KeyApi.READ_PARAMETERS, KeyApi::get),
+                route("PUT", KEY, AccessRole.WRITER, Lane.KEYS, KeyApi.WRITE_PARAMETERS, KeyApi::put),
+                route("DELETE", KEY, AccessRole.WRITER, Lane.KEYS, KeyApi.WRITE_PARAMETERS, KeyApi::delete),
+                status("planner", PlannerApi::status, ApiInput.TIMEOUT),
+                admin("PATCH", "planner", PlannerApi::changePolicy),
+                status("planner/plan", PlannerApi::plan, ApiInput.TIMEOUT),
+                status("planner/history", PlannerApi::history, ApiInput.TIMEOUT, "limit"),
+                admin(
+                        "PUT",
+                        "planner/maintenance/{node}",
+                        (cluster, call) -> PlannerApi.maintenance(cluster, call, true)),
+                admin(
+                        "DELETE",
+                        "planner/maintenance/{node}",
+                        (cluster, call) -> PlannerApi.maintenance(cluster, call, false)),
+                admin("PUT", "planner/spares/{node}", (cluster, call) -> PlannerApi.spare(cluster, call, true)),
+                admin("DELETE", "planner/spares/{node}", (cluster, call) -> PlannerApi.spare(cluster, call, false)));
+    }
+
+    private HttpRoute status(String path, Operation operation, String... parameters) {
+        return route("GET", path, AccessRole.READER, Lane.STATUS, Set.of(parameters), operation);
+    }
+
+    private HttpRoute admin(String method, String path, Operation operation, String... parameters) {
+        Set<String> all = new HashSet<>(List.of(parameters));
+        all.add(ApiInput.TIMEOUT);
+        return route(method, path, AccessRole.OPERATOR, Lane.ADMIN, all, operation);
+    }
+
+    private HttpRoute route(
+            String method, String path, AccessRole role, Lane lane, Set<String> parameters, Operation operation) {
+        return new HttpRoute(method, PREFIX + path, Optional.of(role), lane, parameters, call -> {
+            try {
+                return operation.answer(gateway(), call);
+            } catch (KvWriteException e) {
+                throw ApiErrors.of(e);
+            } catch (ReadUnavailableException e) {
+                throw ApiErrors.of(e.reason(), e.getMessage());
+            }
+        });
+    }
+
+    private static HttpReply document() throws IOException {
+        try (InputStream in = ClusterApi.class.getResourceAsStream("openapi.json")) {
+            return HttpReply.of(200, HttpReply.JSON, Bytes.wrap(in.readAllBytes()));
+        }
+    }
+
+    private synchronized ClusterGateway gateway() {
+        gateway = gateway.or(() -> node.map(ClusterGateway::new));
+        return gateway.orElseThrow(ClusterGateway::notServing);
+    }
+
+    @Override
+    public synchronized void start(ModuleContext context) {
+        node = Optional.of(context);
+    }
+
+    @Override
+    public synchronized void stop() {
+        node = Optional.empty();
+        gateway.ifPresent(ClusterGateway::close);
+        gateway = Optional.empty();
+    }
+}

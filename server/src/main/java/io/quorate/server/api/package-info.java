@@ -1,0 +1,5 @@
+/**
+ * The routes below {@code /api/v1}, as {@code openapi.json} describes them. They use the same workflows and clients as the commands,
+ * over gRPC and with the node's certificate, so any node can answer. API: internal, the routes are stable.
+ */
+package io.quorate.server.api;

@@ -1,0 +1,173 @@
+package io.quorate.server.http;
+
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.Caller;
+import io.quorate.wal.log.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.thread.Scheduler;
+
+/** A request that has matched a route. Its methods throw {@link HttpProblem} for bad input. Used by one thread. */
+public final class HttpCall {
+    private final Request request;
+    private final HttpRoute route;
+    private final RequestGuard guard;
+    private final Caller caller;
+    /** The variables of the path and the query's parameters, still percent-encoded. */
+    private final Map<String, String> parameters;
+
+    private Bytes body = Bytes.EMPTY;
+
+    HttpCall(Request request, HttpRoute route, Map<String, String> variables, RequestGuard guard) {
+        this.request = request;
+        this.route = route;
+        this.guard = guard;
+        this.parameters = new HashMap<>(variables);
+        Optional<X509Certificate> certificate = Optional.ofNullable(request.getConnectionMetaData()
+                        .getConnection()
+                        .getEndPoint()
+                        .getSslSessionData())
+                .map(EndPoint.SslSessionData::peerCertificates)
+                .flatMap(chain -> Arrays.stream(chain).findFirst());
+        this.caller = guard.access().identify(certificate, header("Authorization"));
+    }
+
+    HttpRoute route() {
+        return route;
+    }
+
+    /** Returns the path as it was sent. */
+    public String path() {
+        return request.getHttpURI().getPath();
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    /** Demands a higher role than the route's. */
+    public void require(AccessRole role) {
+        guard.require(this, role);
+    }
+
+    /** Returns why the caller may not administer the cluster, if that is so. */
+    public Optional<String> whyNotOperator() {
+        return guard.whyNotOperator(caller);
+    }
+
+    /** Describes the request for the audit log, which must not hold keys. */
+    String describe() {
+        String shown = route.lane() == Lane.KEYS
+                ? route.path().replace("{shard}", parameters.getOrDefault("shard", ""))
+                : path();
+        return request.getMethod() + " " + shown;
+    }
+
+    /** Returns a header; repeated ones are joined with commas. */
+    public Optional<String> header(String name) {
+        List<String> values = request.getHeaders().getValuesList(name);
+        return values.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", values));
+    }
+
+    /** Returns a variable of the path or a parameter of the query. */
+    public Optional<Bytes> bytes(String name) {
+        return Optional.ofNullable(parameters.get(name)).map(raw -> percentDecode(name, raw));
+    }
+
+    public Optional<String> text(String name) {
+        return bytes(name).map(Bytes::utf8);
+    }
+
+    public Optional<Long> number(String name, long min, long max) {
+        return text(name).map(text -> {
+            if (!text.matches("[0-9]{1,18}") || Long.parseLong(text) < min || Long.parseLong(text) > max) {
+                throw HttpProblem.invalid(
+                        "'" + name + "' must be a number from " + min + " to " + max + ", not '" + text + "'");
+            }
+            return Long.parseLong(text);
+        });
+    }
+
+    public Bytes body() {
+        return body;
+    }
+
+    /** Refuses unknown parameters, because a misspelled one would silently change what the request means. */
+    void readQuery() {
+        for (String pair :
+                Objects.requireNonNullElse(request.getHttpURI().getQuery(), "").split("&")) {
+            if (pair.isEmpty()) {
+                continue;
+            }
+            String[] parts = pair.split("=", 2);
+            if (!route.parameters().contains(parts[0])) {
+                throw HttpProblem.invalid(
+                        "unknown parameter '" + parts[0] + "'; this route takes " + new TreeSet<>(route.parameters()));
+            }
+            if (parameters.put(parts[0], parts.length == 2 ? parts[1].replace('+', ' ') : "") != null) {
+                throw HttpProblem.invalid("parameter '" + parts[0] + "' is given twice");
+            }
+        }
+    }
+
+    void readBody() throws IOException {
+        if (header("Content-Encoding")
+                .filter(coding -> !coding.equalsIgnoreCase("identity"))
+                .isPresent()) {
+            throw new HttpProblem(415, "UNSUPPORTED_MEDIA_TYPE", "send the body without a Content-Encoding");
+        }
+        int limit = route.lane().maxBodyBytes;
+        if (request.getLength() <= limit) {
+            body = Bytes.wrap(read(limit + 1, NodeHttpServer.CLIENT_TIMEOUT));
+        }
+        if (request.getLength() > limit || body.length() > limit) {
+            throw new HttpProblem(413, "TOO_LARGE", "the body of this request may have at most " + limit + " bytes");
+        }
+    }
+
+    /** Reads the start of the body, and disconnects a client that takes longer than the timeout. */
+    byte[] read(int maxBytes, Duration timeout) throws IOException {
+        Scheduler.Task deadline = Dispatcher.disconnectAfter(request, timeout);
+        InputStream in = Request.asInputStream(request);
+        try {
+            return in.readNBytes(maxBytes);
+        } finally {
+            deadline.cancel();
+        }
+    }
+
+    private static Bytes percentDecode(String name, String raw) {
+        // Jetty has replaced raw bytes that are not UTF-8, so different keys would become the same.
+        if (raw.indexOf(0xFFFD) >= 0) {
+            throw HttpProblem.invalid("'" + name + "' has bytes that must be percent-encoded");
+        }
+        byte[] in = raw.getBytes(StandardCharsets.UTF_8);
+        ByteArrayOutputStream out = new ByteArrayOutputStream(in.length);
+        for (int i = 0; i < in.length; i++) {
+            if (in[i] != '%') {
+                out.write(in[i]);
+            } else if (i + 2 < in.length && HexFormat.isHexDigit(in[i + 1]) && HexFormat.isHexDigit(in[i + 2])) {
+                out.write(HexFormat.fromHexDigit(in[i + 1]) << 4 | HexFormat.fromHexDigit(in[i + 2]));
+                i += 2;
+            } else {
+                throw HttpProblem.invalid(
+                        "'" + name + "' has a % without two hexadecimal digits; write a percent sign as %25");
+            }
+        }
+        return Bytes.wrap(out.toByteArray());
+    }
+}

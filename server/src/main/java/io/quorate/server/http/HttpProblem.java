@@ -1,0 +1,64 @@
+package io.quorate.server.http;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.wal.log.Bytes;
+import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpStatus;
+
+/** An error that is answered as {@code application/problem+json} (RFC 9457). */
+public final class HttpProblem extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final int status;
+    private final String code;
+    private final boolean indeterminate;
+
+    /** Creates the error of a request that had no effect. */
+    public HttpProblem(int status, String code, String detail) {
+        this(status, code, detail, false);
+    }
+
+    private HttpProblem(int status, String code, String detail, boolean indeterminate) {
+        super(detail, null, false, false);
+        this.status = status;
+        this.code = code;
+        this.indeterminate = indeterminate;
+    }
+
+    /** Returns the error of a request that may have had an effect, or may still have one. */
+    public static HttpProblem indeterminate(int status, String code, String detail) {
+        return new HttpProblem(status, code, detail, true);
+    }
+
+    public static HttpProblem invalid(String detail) {
+        return new HttpProblem(400, "INVALID", detail);
+    }
+
+    /** Runs a conversion of the caller's input, and turns its {@link IllegalArgumentException} into status 400. */
+    public static <T> T validated(Supplier<T> conversion) {
+        try {
+            return conversion.get();
+        } catch (IllegalArgumentException e) {
+            throw invalid(e.getMessage());
+        }
+    }
+
+    HttpReply reply(String method) {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("title", HttpStatus.getMessage(status))
+                .put("status", status)
+                .put("code", code)
+                .put("detail", getMessage());
+        if (!method.equals("GET") && !method.equals("HEAD")) {
+            json.put("outcome", indeterminate ? "indeterminate" : "rejected");
+        }
+        HttpReply reply = HttpReply.of(status, "application/problem+json", Bytes.utf8(json + "\n"));
+        return switch (status) {
+            case 401 -> reply.with("WWW-Authenticate", "Bearer realm=\"quorate\"");
+            case 429, 503 -> reply.with("Retry-After", "1");
+            default -> reply;
+        };
+    }
+}

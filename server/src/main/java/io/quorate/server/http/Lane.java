@@ -1,0 +1,36 @@
+package io.quorate.server.http;
+
+/** A class of requests with limits of its own, so that no class starves another. */
+public enum Lane {
+    /** Probes and static files. Their handlers do not block, so they have no limit. */
+    UNLIMITED(0, 0, 0, 0),
+    /** A page of metrics is large, and stays in memory until its client has it. */
+    METRICS(4, 28, 0, 0),
+    /** {@link WalEndpoint} applies the limits itself, after it has checked the signature. */
+    SHIPPING(0, 0, 0, 0),
+    STATUS(32, 0, 100, 0),
+    /** These requests are written to the audit log. */
+    ADMIN(8, 0, 20, 64 << 10),
+    KEYS(64, 0, 10_000, 2 << 20);
+
+    /** 0 for no limit. */
+    final int maxRunning;
+
+    final int maxWaiting;
+    /** For each caller; 0 for no limit. */
+    final int maxPerSecond;
+
+    final int maxBodyBytes;
+
+    Lane(int maxRunning, int maxWaiting, int maxPerSecond, int maxBodyBytes) {
+        this.maxRunning = maxRunning;
+        this.maxWaiting = maxWaiting;
+        this.maxPerSecond = maxPerSecond;
+        this.maxBodyBytes = maxBodyBytes;
+    }
+
+    /** Returns whether the node acts in the cluster on the caller's behalf. Such requests get the checks of {@link RequestGuard}. */
+    boolean reachesCluster() {
+        return this == STATUS || this == ADMIN || this == KEYS;
+    }
+}

@@ -1,0 +1,114 @@
+package io.quorate.server.http;
+
+import io.quorate.server.tls.NodeCertificate;
+import io.quorate.server.tls.TlsMaterial;
+import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.Caller;
+import io.quorate.statemachine.access.PermissionDeniedException;
+import java.net.InetSocketAddress;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * Decides who may call a route, and audits refusals. A browser reaches loopback ports and presents client certificates for any page
+ * that it shows, so the checks of origin and host apply to every caller, and to reads as well. Thread-safe.
+ */
+final class RequestGuard {
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.[0-9]{1,3}){3}|::1|(0:){7}1");
+    private static final Pattern PORT_AND_BRACKETS = Pattern.compile(":[0-9]*$|[\\[\\]]");
+    private static final String CHANGES_OFF =
+            "HTTP listens beyond the loopback interface, so it makes no changes until the node has an access policy";
+
+    private final InetSocketAddress listen;
+    private final Optional<TlsMaterial> tls;
+    private final Supplier<AccessControl> access;
+
+    RequestGuard(InetSocketAddress listen, Optional<TlsMaterial> tls, Supplier<AccessControl> access) {
+        this.listen = listen;
+        this.tls = tls;
+        this.access = access;
+    }
+
+    AccessControl access() {
+        return access.get();
+    }
+
+    /** @throws HttpProblem if the call is refused */
+    void check(HttpCall call) {
+        if (call.route().lane().reachesCluster()) {
+            checkHostAndOrigin(call);
+            checkExposure(call);
+        }
+        call.route().role().ifPresent(role -> require(call, role));
+    }
+
+    void require(HttpCall call, AccessRole role) {
+        if (!call.caller().has(role)) {
+            String message = access().deny(call.caller(), role, call.describe());
+            throw call.caller().authenticated()
+                    ? new HttpProblem(403, PermissionDeniedException.ERROR, message)
+                    : new HttpProblem(401, "UNAUTHENTICATED", message);
+        }
+    }
+
+    Optional<String> whyNotOperator(Caller caller) {
+        if (isExposed()) {
+            return Optional.of(CHANGES_OFF);
+        }
+        return caller.has(AccessRole.OPERATOR) ? Optional.empty() : Optional.of("changes need the role operator");
+    }
+
+    /** Goes by the listening address, since a proxy on this machine makes remote callers look local. */
+    private boolean isExposed() {
+        return !access().isEnforced() && !listen.getAddress().isLoopbackAddress();
+    }
+
+    private void checkExposure(HttpCall call) {
+        if (isExposed() && !call.route().method().equals("GET")) {
+            throw refusal(call, "ACCESS_NOT_CONFIGURED", CHANGES_OFF);
+        }
+        if (isExposed() && call.route().lane() == Lane.KEYS && !call.caller().authenticated()) {
+            throw refusal(
+                    call,
+                    "ACCESS_NOT_CONFIGURED",
+                    "HTTP listens beyond the loopback interface, so reading keys needs mutual TLS");
+        }
+    }
+
+    private void checkHostAndOrigin(HttpCall call) {
+        String host = call.header("Host").orElse("").toLowerCase(Locale.ROOT);
+        if (!isOwnName(PORT_AND_BRACKETS.matcher(host).replaceAll(""))) {
+            throw refusal(
+                    call,
+                    "FOREIGN_HOST",
+                    "the Host '" + host + "' is not this node; use "
+                            + (tls.isPresent() ? "a name in its certificate" : "localhost or a loopback address"));
+        }
+        String own = (tls.isPresent() ? "https://" : "http://") + host;
+        String origin = call.header("Origin").orElse(own);
+        if (!origin.equalsIgnoreCase(own)) {
+            throw refusal(call, "FOREIGN_ORIGIN", "a page from '" + origin + "' may not use the API at " + own);
+        }
+        // Browsers send no Origin when they load an image or a script.
+        String site = call.header("Sec-Fetch-Site").orElse("none");
+        if (!site.equals("none") && !site.equals("same-origin")) {
+            throw refusal(call, "FOREIGN_ORIGIN", "a page from another origin may not use the API at " + own);
+        }
+    }
+
+    /** Looks up no name, because in DNS rebinding a foreign name resolves to this node. */
+    private boolean isOwnName(String host) {
+        return LOOPBACK.matcher(host).matches()
+                || !listen.getAddress().isAnyLocalAddress() && host.equalsIgnoreCase(listen.getHostString())
+                || tls.filter(material -> new NodeCertificate(material).isFor(host))
+                        .isPresent();
+    }
+
+    private HttpProblem refusal(HttpCall call, String code, String reason) {
+        access().auditRefusal(call.caller(), call.describe() + ": " + reason);
+        return new HttpProblem(403, code, reason);
+    }
+}
