@@ -4,6 +4,7 @@ import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.core.WriterSettings;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.net.TokenHeader;
+import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.ClusterId;
 import java.time.Duration;
 import java.util.List;
@@ -152,6 +153,15 @@ public record ClientConfig(
                 maxBackoff,
                 connectTimeout,
                 token);
+    }
+
+    /** The same, over TLS with PEM files as a node takes them. The client presents its certificate only if they are mutual. */
+    public ClientConfig withTls(TlsFiles files) {
+        return withTls(new GrpcTlsConfig(
+                files.mutual() ? files.privateKey().toFile() : null,
+                files.mutual() ? files.certificate().toFile() : null,
+                files.trusted().toFile(),
+                files.mutual()));
     }
 
     /** The same, over TLS with these certificates. */

@@ -68,6 +68,11 @@ public final class ClusterAdmin implements AutoCloseable {
         return new ClusterAdmin(List.of(seeds), Optional.empty(), Duration.ofSeconds(30), line -> {});
     }
 
+    /** For the nodes at these addresses, over TLS, with half a minute for each call. */
+    public static ClusterAdmin of(TlsFiles tls, String... seeds) {
+        return new ClusterAdmin(List.of(seeds), Optional.of(tls), Duration.ofSeconds(30), line -> {});
+    }
+
     /** For the nodes at these addresses, over TLS and with a token, with half a minute for each call. */
     public static ClusterAdmin of(TlsFiles tls, AccessToken token, String... seeds) {
         Duration timeout = Duration.ofSeconds(30);

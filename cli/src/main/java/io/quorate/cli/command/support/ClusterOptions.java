@@ -25,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.ratis.grpc.GrpcTlsConfig;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -238,15 +237,7 @@ public final class ClusterOptions {
     private QuorateClient client(Collection<String> seeds, Optional<ClusterId> cluster, Duration patience) {
         ClientConfig config = ClientConfig.of(seeds.toArray(String[]::new)).withTimeout(patience);
         config = cluster.map(config::withCluster).orElse(config);
-        Optional<TlsFiles> tls = tls();
-        if (tls.isPresent()) {
-            TlsFiles files = tls.get();
-            config = config.withTls(new GrpcTlsConfig(
-                    files.mutual() ? files.privateKey().toFile() : null,
-                    files.mutual() ? files.certificate().toFile() : null,
-                    files.trusted().toFile(),
-                    files.mutual()));
-        }
+        config = tls().map(config::withTls).orElse(config);
         return QuorateClient.create(token().map(config::withToken).orElse(config));
     }
 }

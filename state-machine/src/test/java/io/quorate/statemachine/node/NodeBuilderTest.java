@@ -1,0 +1,83 @@
+package io.quorate.statemachine.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.raft.RatisSettings;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.ship.ShippingConfig;
+import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.NodeId;
+import io.quorate.wal.membership.MembershipPreset;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class NodeBuilderTest {
+    private static final String ADDRESS = "127.0.0.1:7001";
+    private static final Path DATA = Path.of("data");
+    private static final StateStoreFactory STORES = (live, checkpoint) -> {
+        throw new AssertionError("no node is started");
+    };
+
+    private final NodeBuilder builder = QuorateNode.builder("n1", ADDRESS, DATA);
+
+    @Test
+    void theDefaultsAreThoseOfALanNodeWithBothBuiltInApplications() {
+        NodeConfig lan = NodeConfig.lan(new NodeId("n1"), ADDRESS, DATA, STORES);
+
+        assertThat(builder.config(STORES).applications().names()).containsExactly("kv", "log");
+        assertThat(builder.applications(lan.applications()).config(STORES)).isEqualTo(lan);
+    }
+
+    @Test
+    void theSettingsReachTheConfiguration() {
+        ApplicationCatalog catalog = ApplicationCatalog.of(List.of(KvApplication::new));
+        TlsFiles tls = new TlsFiles(Path.of("n1.crt"), Path.of("n1.key"), Path.of("ca.crt"), true);
+        ShippingConfig shipping =
+                new ShippingConfig(Optional.empty(), ShippingConfig.NONE.archives(), Optional.of(Duration.ofHours(1)));
+        List<String> seeds = List.of("127.0.0.1:7003");
+
+        builder.listen("127.0.0.1:7002")
+                .applications(catalog)
+                .raft(RatisSettings.manyShards())
+                .checkpointEvery(Duration.ofSeconds(5), 6)
+                .diskReserveBytes(7)
+                .tls(tls)
+                .shipping(shipping)
+                .membership(MembershipPreset.WAN)
+                .seeds(seeds);
+
+        assertThat(builder.config(STORES))
+                .isEqualTo(new NodeConfig(
+                        new NodeId("n1"),
+                        ADDRESS,
+                        "127.0.0.1:7002",
+                        DATA,
+                        STORES,
+                        catalog,
+                        RatisSettings.manyShards(),
+                        Duration.ofSeconds(5),
+                        6,
+                        7,
+                        Optional.of(tls),
+                        shipping,
+                        MembershipPreset.WAN,
+                        seeds));
+    }
+
+    @Test
+    void aBadValueIsRefusedWhereItIsSet() {
+        assertThatThrownBy(() -> builder.listen("no-port")).hasMessageContaining("no-port");
+        assertThatThrownBy(() -> builder.seeds(List.of("a_b:1"))).hasMessageContaining("underscore");
+        assertThatThrownBy(() -> builder.application(KvApplication::new)).hasMessageContaining("two applications");
+        assertThatThrownBy(() -> builder.applications(ApplicationCatalog.of(List.of())))
+                .hasMessageContaining("'kv'");
+        assertThatThrownBy(() -> builder.checkpointEvery(Duration.ZERO, 1)).hasMessageContaining("below 1 ms");
+        assertThatThrownBy(() -> builder.diskReserveBytes(-1)).hasMessageContaining("negative");
+    }
+}
