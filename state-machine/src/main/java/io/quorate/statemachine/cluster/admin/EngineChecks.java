@@ -3,19 +3,22 @@ package io.quorate.statemachine.cluster.admin;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Asks nodes whether they can run a shard's consensus engine, before anything is created on them. Every node has Raft, so no node is
- * asked about a Raft shard. Blocking.
+ * Asks nodes whether they have a shard's consensus engine and application, before anything is created on them. Every node has Raft, so
+ * no node is asked about a Raft shard with a built-in application. Blocking.
  */
 public final class EngineChecks {
     private static final String UNKNOWN_OPERATION = "UNKNOWN_OPERATION";
+    private static final Duration APPLICATION_TIMEOUT = Duration.ofSeconds(3);
 
     private final ClusterCalls calls;
 
@@ -38,7 +41,9 @@ public final class EngineChecks {
         List<Peer> after = new ArrayList<>(members);
         after.removeIf(member -> member.id().node().equals(peer.id().node()));
         after.add(peer);
-        if (!isRaft(shard)) {
+        if (isRaft(shard)) {
+            askForApplication(peer, shard);
+        } else {
             ask(peer, DescriptorJson.parse(() -> shard.withPeers(after)), deadline);
         }
     }
@@ -62,6 +67,7 @@ public final class EngineChecks {
 
     private void ask(Peer member, ShardDescriptor shard, long deadline) {
         if (isRaft(shard)) {
+            askForApplication(member, shard);
             return;
         }
         String node = "node " + member.id().node();
@@ -78,6 +84,27 @@ public final class EngineChecks {
             String verb = e.error().equals("REFUSED") ? " cannot run" : " does not answer whether it can run";
             throw new AdminException(e.error(), node + verb + describe(shard) + ": " + e.getMessage(), e);
         }
+    }
+
+    /** A Raft shard may be created while a member is down or runs an earlier build, so only a refusal counts. */
+    private void askForApplication(Peer member, ShardDescriptor shard) {
+        if (isBuiltIn(shard.application())) {
+            return;
+        }
+        try {
+            calls.call(member, AdminProtocol.ENGINE_CHECK, DescriptorJson.write(shard), APPLICATION_TIMEOUT);
+        } catch (AdminException e) {
+            if (e.error().equals("REFUSED")) {
+                throw new AdminException(
+                        e.error(),
+                        "node " + member.id().node() + " cannot run shard " + shard.shard() + ": " + e.getMessage(),
+                        e);
+            }
+        }
+    }
+
+    static boolean isBuiltIn(String application) {
+        return ApplicationCatalog.builtIn().names().contains(application);
     }
 
     private static AdminException tooOld(String node, ShardDescriptor shard, AdminException cause) {

@@ -73,7 +73,7 @@ public final class ShardCreation {
         }
     }
 
-    /** Writes the shard's record and returns it. With another engine than Raft, all members must have accepted the shard first. */
+    /** Writes the shard's record and returns it. Its members must pass the {@link EngineChecks} first. */
     public JsonNode reserve(ObjectNode arguments, long deadline) {
         ObjectNode request = arguments.deepCopy();
         plan(arguments, deadline).ifPresent(planned -> {
@@ -85,11 +85,13 @@ public final class ShardCreation {
         return calls.onLeader(MetadataShard.ID, "shards.create", request, deadline);
     }
 
-    /** Returns the shard that would be created, if its engine needs a check: empty for Raft, and for a shard that exists. */
+    /** Returns the shard that would be created, if its members need a check; empty for a shard that exists. */
     public Optional<ShardDescriptor> plan(ObjectNode arguments, long deadline) {
         Consensus consensus = DescriptorJson.readConsensus(arguments);
         if (consensus.equals(Consensus.RAFT)) {
-            return Optional.empty();
+            boolean custom =
+                    !EngineChecks.isBuiltIn(arguments.path("application").asText());
+            return custom && supportsDryRun(deadline) ? dryRun(arguments, deadline) : Optional.empty();
         }
         // A leader of an earlier build would ignore both the engine and the dry run. None can lead at the required
         // level.
@@ -105,6 +107,16 @@ public final class ShardCreation {
                     leader.path("versions").path("featureLevel").asInt(), consensus);
             return leader;
         });
+        return dryRun(arguments, deadline);
+    }
+
+    private boolean supportsDryRun(long deadline) {
+        JsonNode leader = calls.eventually(
+                deadline, "the cluster's feature level", () -> calls.findLeader(MetadataShard.ID, List.of()));
+        return leader.path("versions").path("featureLevel").asInt() >= VersionSupport.ENGINES;
+    }
+
+    private Optional<ShardDescriptor> dryRun(ObjectNode arguments, long deadline) {
         JsonNode record = calls.onLeader(
                 MetadataShard.ID, "shards.create", arguments.deepCopy().put("dryRun", true), deadline);
         return record.path("planned").asBoolean()

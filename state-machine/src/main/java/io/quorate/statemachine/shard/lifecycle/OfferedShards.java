@@ -16,6 +16,15 @@ final class OfferedShards {
         config.applications().apply(descriptor.application());
     }
 
+    /** Refuses a stored shard whose application is gone, before an engine opens anything. */
+    static void checkStored(HostSettings config, ShardDescriptor descriptor) throws IOException {
+        try {
+            config.applications().apply(descriptor.application());
+        } catch (IllegalArgumentException e) {
+            throw new IOException("shard " + descriptor.shard() + " cannot be opened: " + e.getMessage(), e);
+        }
+    }
+
     static void checkFounder(HostSettings config, ShardDescriptor descriptor) throws IOException {
         if (descriptor.peers().stream().noneMatch(peer -> peer.id().equals(config.self()))) {
             throw new IOException(

@@ -168,9 +168,10 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return engines.names();
     }
 
-    /** @throws IllegalArgumentException if this node lacks the shard's engine, or that engine refuses its members or options */
+    /** @throws IllegalArgumentException if this node lacks the shard's engine or application, or that engine refuses its members or options */
     public void checkEngine(ShardDescriptor shard) {
         engines.check(shard);
+        settings.applications().apply(shard.application());
     }
 
     /**

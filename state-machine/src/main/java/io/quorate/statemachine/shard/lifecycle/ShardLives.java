@@ -81,6 +81,11 @@ final class ShardLives {
         directory
                 .read(groups.engines())
                 .forEach(file -> files.put(file.descriptor().groupId(), file));
+        for (ShardDescriptor shard : descriptors()) {
+            if (files.get(shard.groupId()).state() == ShardFile.State.OPEN) {
+                OfferedShards.checkStored(config, shard);
+            }
+        }
     }
 
     ShardFile file(UUID group) {
