@@ -17,6 +17,9 @@ listen: 127.0.0.1:7001
 # Everything this node keeps. No default; one node, one directory. An empty one is formatted at the first start.
 dataDirectory: ../data/n1
 
+# Jars with your own applications; a directory stands for an application's jar together with its libraries. Every node needs them.
+# applications: [inventory.jar]
+
 # Where /metrics, /health and /ready are served; left out, they are not.
 http: 127.0.0.1:7101
 

@@ -35,7 +35,7 @@ public record ShardDescriptor(
         Objects.requireNonNull(shard, "shard");
         Objects.requireNonNull(generation, "generation");
         Objects.requireNonNull(consensus, "consensus");
-        Names.check("application", application);
+        checkApplicationName(application);
         if (applyVersion < 1) {
             throw new IllegalArgumentException("shard " + shard + " with apply version " + applyVersion);
         }
@@ -129,5 +129,10 @@ public record ShardDescriptor(
     /** Those of the first members that vote, in their order. */
     public List<Peer> voters() {
         return peers.stream().filter(p -> p.role().votes()).toList();
+    }
+
+    /** @throws IllegalArgumentException if no shard could ask for an application of this name */
+    public static void checkApplicationName(String name) {
+        Names.check("application", name);
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.cli.command.cluster.ShardsCommand;
 import io.quorate.cli.command.cluster.SnapshotCommand;
 import io.quorate.cli.command.cluster.StatusCommand;
 import io.quorate.cli.command.cluster.TopologyCommand;
+import io.quorate.cli.command.data.AppCommand;
 import io.quorate.cli.command.data.ConflictsCommand;
 import io.quorate.cli.command.data.CrdtCommand;
 import io.quorate.cli.command.data.KvCommand;
@@ -69,6 +70,7 @@ final class QuorateCommand extends CommandGroup {
             CrdtCommand.class,
             ConflictsCommand.class,
             LogCommand.class,
+            AppCommand.class,
             SnapshotCommand.class,
             SlotsCommand.class,
             StandbyCommand.class,

@@ -84,6 +84,7 @@ public final class ConfigFile {
                                 ? DaemonConfig.requireOther(address.apply(text), listen.get())
                                 : address.apply(text)));
         Preset preset = root.optional("preset", Preset::parse).orElse(Preset.LAN);
+        List<Path> applications = root.list("applications", this::path);
         long memory = root.optional("memory", SizeText.within(DaemonConfig.LEAST_MEMORY, DaemonConfig.MOST_MEMORY))
                 .orElse(DaemonConfig.DEFAULT_MEMORY);
         long reserve = root.optional(
@@ -116,6 +117,7 @@ public final class ConfigFile {
                 listen.orElseThrow(),
                 advertise.orElseThrow(),
                 data.orElseThrow().normalize(),
+                applications,
                 http,
                 preset,
                 tls,

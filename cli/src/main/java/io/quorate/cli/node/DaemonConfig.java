@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param listen where it serves other nodes and clients
  * @param advertise address at which others reach it
  * @param dataDirectory absolute; holds all that it keeps
+ * @param applications jars, or directories of jars, with the user's applications
  * @param http where it serves metrics and health, if it does
  * @param preset timings and sizes
  * @param tls for every port; without it all of them are on the loopback interface
@@ -45,6 +46,7 @@ public record DaemonConfig(
         ListenAddress listen,
         ListenAddress advertise,
         Path dataDirectory,
+        List<Path> applications,
         Optional<ListenAddress> http,
         Preset preset,
         Optional<TlsFiles> tls,
@@ -79,6 +81,7 @@ public record DaemonConfig(
 
     public DaemonConfig {
         Objects.requireNonNull(node, "node");
+        applications = List.copyOf(applications);
         seeds = List.copyOf(seeds);
         Objects.requireNonNull(preset, "preset");
         Objects.requireNonNull(limits, "limits");

@@ -1,5 +1,6 @@
 package io.quorate.cli.node;
 
+import io.quorate.cli.plugin.ApplicationJars;
 import io.quorate.failover.Failover;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerBuilder;
@@ -22,11 +23,13 @@ public final class NodeDaemon implements AutoCloseable {
 
     private final DaemonConfig config;
     private final QuorateServer server;
+    private final ApplicationJars jars;
     private final Optional<ExecutorService> accessWatch;
 
-    private NodeDaemon(DaemonConfig config, QuorateServer server) {
+    private NodeDaemon(DaemonConfig config, QuorateServer server, ApplicationJars jars) {
         this.config = config;
         this.server = server;
+        this.jars = jars;
         this.accessWatch = config.accessFile()
                 .map(file -> new AccessFile(file, config.tls(), server.node().access()).watch());
     }
@@ -34,11 +37,22 @@ public final class NodeDaemon implements AutoCloseable {
     /**
      * Starts a node. Where it is in no cluster it waits to be told of one.
      *
-     * @param applications what its shards may ask for
+     * @param applications what its shards may ask for, besides those in the configured jars
      * @throws io.quorate.statemachine.identity.DataDirectoryException if the data directory is refused
      * @throws IOException if a port is taken or what the directory holds cannot be opened; says which
      */
     public static NodeDaemon start(DaemonConfig config, ApplicationCatalog applications) throws IOException {
+        ApplicationJars jars = ApplicationJars.load(config.applications(), applications);
+        try {
+            return new NodeDaemon(config, startServer(config, jars.catalog()), jars);
+        } catch (IOException | RuntimeException e) {
+            try (jars) {
+                throw e;
+            }
+        }
+    }
+
+    private static QuorateServer startServer(DaemonConfig config, ApplicationCatalog applications) throws IOException {
         QuorateServer server =
                 serverBuilder(config, nodeBuilder(config, applications)).start();
         if (config.servesAnybody()) {
@@ -47,7 +61,7 @@ public final class NodeDaemon implements AutoCloseable {
                     config.node(),
                     config.listen());
         }
-        return new NodeDaemon(config, server);
+        return server;
     }
 
     private static ServerBuilder serverBuilder(DaemonConfig config, NodeBuilder node) {
@@ -106,6 +120,8 @@ public final class NodeDaemon implements AutoCloseable {
     @Override
     public void close() throws IOException {
         accessWatch.ifPresent(ExecutorService::shutdown);
-        server.close();
+        try (jars) {
+            server.close();
+        }
     }
 }

@@ -24,14 +24,18 @@ public final class SmallFile {
 
     /** Returns the content. */
     public static byte[] bytes(Path file) throws IOException {
-        byte[] content;
         try (InputStream in = Files.newInputStream(file)) {
-            content = in.readNBytes(MAX_BYTES + 1);
+            return bytes(in);
         } catch (NoSuchFileException e) {
             throw new IOException("there is no such file", e);
         } catch (AccessDeniedException e) {
             throw new IOException("permission denied", e);
         }
+    }
+
+    /** Returns the rest of a stream, and leaves it open. */
+    public static byte[] bytes(InputStream in) throws IOException {
+        byte[] content = in.readNBytes(MAX_BYTES + 1);
         if (content.length > MAX_BYTES) {
             throw new IOException("it is larger than the limit of " + (MAX_BYTES >> 20) + "MiB; is it the right file?");
         }

@@ -134,6 +134,8 @@ class CommandAnswersTest {
                 "kv delete orders k",
                 "log append events --input " + input,
                 "log tail events",
+                "app append events x",
+                "app query events x",
                 "snapshot take orders",
                 "slots create events reader",
                 "slots list events",

@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
+import io.quorate.topology.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -36,9 +37,16 @@ public final class ApplicationCatalog {
     /**
      * Returns a catalog with one more application.
      *
-     * @throws IllegalArgumentException if its name is taken
+     * @throws IllegalArgumentException if its name is taken or malformed, or its versions are out of order
      */
     public ApplicationCatalog with(Supplier<? extends Application> application) {
+        Application sample = application.get();
+        ShardDescriptor.checkApplicationName(sample.name());
+        if (sample.oldestVersion() < 1 || sample.oldestVersion() > sample.version()) {
+            throw new IllegalArgumentException("application '" + sample.name() + "' has oldestVersion() "
+                    + sample.oldestVersion() + " and version() " + sample.version()
+                    + "; they must satisfy 1 <= oldestVersion <= version");
+        }
         List<Supplier<Application>> all = new ArrayList<>(suppliers.values());
         all.add(application::get);
         return of(all);
@@ -54,7 +62,9 @@ public final class ApplicationCatalog {
         Supplier<Application> supplier = suppliers.get(name);
         if (supplier == null) {
             throw new IllegalArgumentException(
-                    "no application '" + name + "' on this node; it has " + suppliers.keySet());
+                    "no application '" + name + "' on this node; it has " + suppliers.keySet()
+                            + ". Every node needs it: list its jar under 'applications' in the node's file,"
+                            + " or pass it to an embedded node");
         }
         return supplier.get();
     }

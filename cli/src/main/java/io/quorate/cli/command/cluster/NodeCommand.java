@@ -11,13 +11,13 @@ import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.DaemonConfig;
 import io.quorate.cli.node.NodeDaemon;
 import io.quorate.cli.node.StartCheck;
+import io.quorate.cli.plugin.ApplicationJarException;
+import io.quorate.cli.plugin.ApplicationJars;
 import io.quorate.cli.process.ParentWatch;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigProblem;
 import io.quorate.cli.yaml.YamlFile;
 import io.quorate.server.net.PortInUseException;
-import io.quorate.statemachine.kv.KvApplication;
-import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -75,8 +75,7 @@ public final class NodeCommand implements Callable<Integer> {
         }
         CountDownLatch stop = new CountDownLatch(1);
         CountDownLatch stopped = new CountDownLatch(1);
-        ApplicationCatalog applications = ApplicationCatalog.of(List.of(KvApplication::new, LogApplication::new));
-        try (NodeDaemon daemon = NodeDaemon.start(config, applications)) {
+        try (NodeDaemon daemon = NodeDaemon.start(config, ApplicationCatalog.builtIn())) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitStop(stop, stopped), "stop"));
             findings.problems().forEach(problem -> output.note("warning: " + problem.message()));
             findings.warnings().forEach(warning -> output.note("warning: " + warning));
@@ -86,6 +85,8 @@ public final class NodeCommand implements Callable<Integer> {
             output.tell(started, "node " + config.node() + " runs at " + config.listen());
             stop.await();
             LogSetup.tellOfNoPeers();
+        } catch (ApplicationJarException e) {
+            throw new ConfigException(file.toString(), List.of(problem("applications", e.getMessage())));
         } catch (PortInUseException e) {
             throw new CommandFailure(
                     ExitCode.REFUSED, file + ":" + YamlFile.lineOf(file, e.setting()) + ": " + e.getMessage(), e);
@@ -98,17 +99,25 @@ public final class NodeCommand implements Callable<Integer> {
     private int report(DaemonConfig config, StartCheck findings) throws IOException {
         List<ConfigProblem> problems = new ArrayList<>();
         for (StartCheck.Problem problem : findings.problems()) {
-            String setting = problem.setting();
-            problems.add(new ConfigProblem(YamlFile.lineOf(file, setting), "'" + setting + "': " + problem.message()));
+            problems.add(problem(problem.setting(), problem.message()));
+        }
+        ObjectNode result = describe(config);
+        try (ApplicationJars jars = ApplicationJars.load(config.applications(), ApplicationCatalog.builtIn())) {
+            jars.catalog().names().forEach(result.putArray("applications")::add);
+        } catch (ApplicationJarException e) {
+            problems.add(problem("applications", e.getMessage()));
         }
         if (!problems.isEmpty()) {
             throw new ConfigException(file.toString(), problems);
         }
-        ObjectNode result = describe(config);
         findings.warnings().forEach(result.putArray("warnings")::add);
         findings.warnings().forEach(warning -> output.note("warning: " + warning));
         output.print(result, file + " is in order");
         return ExitCode.OK.status();
+    }
+
+    private ConfigProblem problem(String setting, String message) throws IOException {
+        return new ConfigProblem(YamlFile.lineOf(file, setting), "'" + setting + "': " + message);
     }
 
     private static ObjectNode describe(DaemonConfig config) {

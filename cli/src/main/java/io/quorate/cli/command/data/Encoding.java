@@ -1,5 +1,7 @@
 package io.quorate.cli.command.data;
 
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.text.TerminalText;
 import io.quorate.wal.log.Bytes;
 import java.util.Base64;
@@ -25,6 +27,15 @@ enum Encoding {
         } catch (IllegalArgumentException e) {
             String expected = this == HEX ? "pairs of the digits 0-9 and a-f" : "A-Z, a-z, 0-9, + and /, padded with =";
             throw new IllegalArgumentException("is not " + this + " (" + expected + ")", e);
+        }
+    }
+
+    /** Decodes the argument of this name, or fails with a usage error. */
+    Bytes argument(String name, String text) {
+        try {
+            return decode(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, name + " " + e.getMessage(), e);
         }
     }
 

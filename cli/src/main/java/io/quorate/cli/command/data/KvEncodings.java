@@ -38,7 +38,7 @@ final class KvEncodings {
      * @param name of the argument, for messages
      */
     Bytes key(String name, String text) {
-        Bytes key = decode(keys, name, text);
+        Bytes key = keys.argument(name, text);
         if (key.length() > MAX_KEY_BYTES) {
             throw new CommandFailure(
                     ExitCode.USAGE, name + " has " + key.length() + " bytes; the limit is " + MAX_KEY_BYTES);
@@ -48,14 +48,6 @@ final class KvEncodings {
 
     /** @param name of the argument, for messages */
     Bytes value(String name, String text) {
-        return decode(values, name, text);
-    }
-
-    private static Bytes decode(Encoding encoding, String name, String text) {
-        try {
-            return encoding.decode(text);
-        } catch (IllegalArgumentException e) {
-            throw new CommandFailure(ExitCode.USAGE, name + " " + e.getMessage(), e);
-        }
+        return values.argument(name, text);
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.cli.command.support;
 
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
+import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 
@@ -17,6 +18,16 @@ public final class ShardKinds {
                     ExitCode.USAGE,
                     "shard " + shard.shard() + " has application '" + shard.application()
                             + "', and this command is for '" + application + "': use " + advice(shard.application()));
+        }
+    }
+
+    /** Refuses a shard of a built-in application, which has commands of its own. */
+    public static void requireCustom(ShardDescriptor shard) {
+        if (ApplicationCatalog.builtIn().names().contains(shard.application())) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "shard " + shard.shard() + " has the built-in application '" + shard.application() + "': use "
+                            + advice(shard.application()));
         }
     }
 
@@ -45,7 +56,7 @@ public final class ShardKinds {
         return switch (application) {
             case KvApplication.NAME -> "'quorate kv'";
             case LogApplication.NAME -> "'quorate log append' and 'quorate log tail'";
-            default -> "the program that the application belongs to; 'quorate log tail' shows its entries";
+            default -> "'quorate app' or the application's own client; 'quorate log tail' shows its entries";
         };
     }
 }

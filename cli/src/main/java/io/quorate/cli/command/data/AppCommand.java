@@ -1,0 +1,145 @@
+package io.quorate.cli.command.data;
+
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.JsonText;
+import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.cli.command.support.Outcomes;
+import io.quorate.cli.command.support.ReadOptions;
+import io.quorate.cli.command.support.ShardKinds;
+import io.quorate.cli.setting.SmallFile;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Sends raw commands and queries to a user's application. */
+@Command(
+        name = "app",
+        description = {
+            "Sends commands and queries to a shard that runs your own application.",
+            "",
+            "The bytes reach the application unchanged. Only the nodes need its jar, under 'applications' in their files."
+        },
+        mixinStandardHelpOptions = true,
+        synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "%nCommands:%n",
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {"  quorate app append stock --input command.bin", "  quorate app query stock apples"},
+        subcommands = {AppCommand.Append.class, AppCommand.Query.class})
+public final class AppCommand extends CommandGroup {
+    /** Reads one request, and prints the application's answer. */
+    abstract static class Request extends OnOneShard implements Runnable {
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "VALUE",
+                description = "What to send, unless --input is given.")
+        private String value;
+
+        @Option(
+                names = "--input",
+                paramLabel = "FILE",
+                description = "Send this whole file, byte for byte; - is standard input. Default: none")
+        private Path input;
+
+        @Option(
+                names = "--encoding",
+                paramLabel = "ENCODING",
+                defaultValue = "text",
+                description = "How VALUE and the answer are written: text, hex or base64. Default: ${DEFAULT-VALUE}")
+        private Encoding encoding;
+
+        abstract void send(ShardClient client, Bytes request);
+
+        @Override
+        public void run() {
+            if ((value == null) == (input == null)) {
+                throw new CommandFailure(ExitCode.USAGE, "give either VALUE or --input");
+            }
+            Bytes request = input == null ? encoding.argument("VALUE", value) : readInput();
+            ShardDescriptor found = cluster().find(output()::progress, shard());
+            ShardKinds.requireCustom(found);
+            try (QuorateClient client = cluster().client(found)) {
+                send(client.shard(shard()), request);
+            }
+        }
+
+        private Bytes readInput() {
+            try {
+                return Bytes.wrap(input.toString().equals("-") ? SmallFile.bytes(System.in) : SmallFile.bytes(input));
+            } catch (IOException e) {
+                throw new CommandFailure(ExitCode.USAGE, "--input " + input + " cannot be read: " + e.getMessage(), e);
+            }
+        }
+
+        void print(Lsn lsn, Bytes answer) {
+            if (!output().json() && encoding == Encoding.TEXT) {
+                output().data(answer);
+                return;
+            }
+            Map<String, Object> json = new LinkedHashMap<>();
+            json.put("lsn", lsn.value());
+            JsonText.put(json, "value", answer);
+            output().print(json, encoding.field(answer));
+        }
+    }
+
+    /** Appends one command. */
+    @Command(
+            name = "append",
+            description = {
+                "Appends one command, and prints the application's answer once it is committed.",
+                "",
+                "If the application refuses the command, its reason is the error. --json also gives the LSN."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate app append stock --input command.bin", "  quorate app append stock 01ff --encoding hex"
+            })
+    static final class Append extends Request {
+        @Override
+        void send(ShardClient client, Bytes request) {
+            Committed committed = Outcomes.committed(client.appendAndWait(request));
+            print(committed.lsn(), committed.result().value());
+        }
+    }
+
+    /** Runs one query. */
+    @Command(
+            name = "query",
+            description = "Sends one query, and prints the application's answer.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate app query stock apples", "  quorate app query stock apples --read-from secondary"})
+    static final class Query extends Request {
+        @Mixin
+        private ReadOptions read;
+
+        @Override
+        void send(ShardClient client, Bytes request) {
+            QueryResult result;
+            try {
+                result = client.queryAndWait(request, read.consistency(), read.preference());
+            } catch (IllegalArgumentException e) {
+                throw new CommandFailure(ExitCode.REFUSED, "the query was refused: " + e.getMessage(), e);
+            }
+            print(result.applied(), result.value());
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.plugin.SampleJars;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Nodes n1 to n3 load an application from a jar. Node n4 and the commands do not have it. */
+@Tag("integration")
+class OwnApplicationTest {
+    private static final String WITHOUT_JAR = "drain: 1s\n";
+
+    @TempDir
+    private static Path directory;
+
+    private static CommandCluster cluster;
+
+    @BeforeAll
+    static void start() throws IOException {
+        new SampleJars(directory).providing(directory.resolve("notes.jar"), "Notes");
+        cluster = new CommandCluster(directory, 4, WITHOUT_JAR + "applications: [notes.jar]\n");
+        cluster.nodes().start(4, WITHOUT_JAR);
+        run("nodes add " + cluster.nodes().address(4));
+        run("shards create memo --application notes --nodes n1,n2,n3");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        cluster.close();
+    }
+
+    private static String run(String command) {
+        return CommandRun.run(command + " --server " + cluster.nodes().servers(3))
+                .out()
+                .strip();
+    }
+
+    private static void assertFails(ExitCode code, String message, String command) throws IOException {
+        cluster.assertFails(code, message, command.split(" "));
+    }
+
+    @Test
+    void bytesReachTheApplicationUnchanged() throws IOException {
+        assertThat(run("app append memo hello")).isEqualTo("hello");
+        assertThat(run("app query memo last --read-from secondary")).isEqualTo("hello");
+        assertThat(run("app append memo 00ff --encoding hex")).isEqualTo("00ff");
+        assertThat(run("app query memo last --json")).contains("valueBase64", "AP8=");
+
+        Path file = Files.write(directory.resolve("command"), new byte[] {-1, '\r', '\n'});
+        assertThat(run("app append memo --encoding hex --input " + file)).isEqualTo("ff0d0a");
+    }
+
+    @Test
+    void refusalsAndMistakesAreExplained() throws IOException {
+        cluster.assertFails(ExitCode.REFUSED, "the note is empty", "app", "append", "memo", "");
+        assertFails(ExitCode.REFUSED, "ask for the last note", "app query memo first");
+        assertFails(ExitCode.USAGE, "either VALUE or --input", "app append memo");
+        assertFails(ExitCode.USAGE, "VALUE is not hex", "app append memo xyz --encoding hex");
+        assertFails(ExitCode.USAGE, "use 'quorate kv'", "app append meta x");
+        assertFails(ExitCode.USAGE, "use 'quorate app'", "kv get memo last");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "paxos"})
+    void aShardIsNotCreatedOnANodeThatLacksItsApplication(String engine) throws IOException {
+        String create = "shards create partial --application notes --nodes n1,n2,n4 --consensus " + engine;
+
+        assertFails(ExitCode.REFUSED, "node n4 cannot run shard partial", create);
+        assertFails(ExitCode.REFUSED, "no application 'notes'", create);
+        assertThat(run("shards list")).doesNotContain("partial");
+    }
+
+    @Test
+    void aNodeThatLacksTheApplicationDoesNotBecomeAMember() throws IOException {
+        assertFails(
+                ExitCode.REFUSED,
+                "no application 'notes'",
+                "peers add memo " + cluster.nodes().address(4));
+        assertThat(run("peers list memo") + run("shards list")).doesNotContain("n4");
+    }
+
+    @Test
+    void aNodeDoesNotStartWithoutTheJarAndKeepsItsData() throws IOException {
+        run("shards create single --application notes --nodes n3");
+        run("app append single kept");
+        cluster.nodes().stop(3);
+        try {
+            assertThatThrownBy(() -> cluster.nodes().start(3, WITHOUT_JAR))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageStartingWith("shard ")
+                    .hasMessageContainingAll("no application 'notes'", "'applications'");
+        } finally {
+            cluster.nodes().start(3);
+        }
+        assertThat(run("app query single last")).isEqualTo("kept");
+    }
+
+    @Test
+    void commandsVerifyAndRestoreAnArchiveWithoutTheJar() throws IOException {
+        Path archive = directory.resolve("archive");
+        run("archive start memo " + archive + " --flush 1s");
+        long lsn = cluster.json(ExitCode.OK, "app", "append", "memo", "archived")
+                .path("lsn")
+                .asLong();
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> cluster.json(ExitCode.OK, "slots", "list", "memo")
+                                .at("/slots/0/confirmed")
+                                .asLong()
+                        >= lsn);
+        run("archive stop memo --yes");
+
+        run("archive verify " + archive);
+        run("restore again --nodes n1 --archive " + archive);
+
+        assertThat(run("app query again last")).isEqualTo("archived");
+    }
+
+    @Test
+    void theNodeCommandChecksTheJarsBeforeItTouchesTheDataDirectory() throws IOException {
+        String settings = "node: n9\nlisten: " + cluster.nodes().address(4) + "\ndataDirectory: n9\napplications: ";
+        Path good = Files.writeString(directory.resolve("good.yaml"), settings + "[notes.jar]");
+        Path bad = Files.writeString(directory.resolve("bad.yaml"), settings + "[gone.jar]");
+
+        assertThat(CommandRun.run("node --check --json --config " + good).out()).contains("\"notes\"");
+        for (String command : new String[] {"node --check", "node"}) {
+            CommandRun refused = CommandRun.of((command + " --config " + bad).split(" "));
+            assertThat(refused.status()).isEqualTo(ExitCode.USAGE.status());
+            assertThat(refused.err()).contains("bad.yaml:4", "gone.jar does not exist");
+        }
+        assertThat(directory.resolve("n9")).doesNotExist();
+    }
+}
