@@ -29,6 +29,7 @@ class ReadmeCodeTest {
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\\n(.*?)```", Pattern.DOTALL);
 
     private static final String PROGRAM = """
+            import io.quorate.server.*;
             import io.quorate.statemachine.client.*;
             import io.quorate.statemachine.kv.*;
             import io.quorate.statemachine.kv.client.*;
@@ -74,17 +75,21 @@ class ReadmeCodeTest {
                     System.out.println("the kit passed it");
                     host(args[0]);
                     door(args[1]);
-                    configured(args[2], args[2], Path.of("configured"), Optional.empty());
+                    configured(args[2], args[2], args[6], Path.of("configured"), Optional.empty());
                     threeNodes(args[3], args[4], args[5]);
                 }
 
-                static void configured(String advertisedAddress, String listenAddress, Path dataDirectory, Optional<TlsFiles> tls)
-                        throws Exception {
+                static void configured(String advertisedAddress, String listenAddress, String httpAddress, Path dataDirectory,
+                        Optional<TlsFiles> tls) throws Exception {
                     CONFIGURED
-                    try (stores; node; ClusterAdmin admin = ClusterAdmin.of(advertisedAddress)) {
+                    try (node; ClusterAdmin admin = ClusterAdmin.of(advertisedAddress)) {
                         admin.init(1);
                         admin.createShard(new ShardId("fruit"), "tally", List.of(), 1);
                         System.out.println("a configured node counts " + count(advertisedAddress));
+                    }
+                    SERVER
+                    try (server) {
+                        System.out.println("a server counts " + count(advertisedAddress));
                     }
                 }
 
@@ -164,29 +169,31 @@ class ReadmeCodeTest {
         List<String> embedding = blocks("docs/embedding.md");
         List<String> guide = blocks("docs/replication-ha-guide.md");
         assertThat(embedding)
-                .as("a configured node, keys and values, the state machine alone, the kit")
-                .hasSize(4);
+                .as("a configured node, a server, keys and values, the state machine alone, the kit")
+                .hasSize(5);
         assertThat(guide).as("starting a node, forming the cluster").hasSize(2);
         Path host = Files.writeString(
                 directory.resolve("Tally.java"), blocks("README.md").get(0));
         Path program = Files.writeString(
                 directory.resolve("Program.java"),
-                imports(embedding.get(3))
+                imports(embedding.get(4))
                         + PROGRAM.replace("CONFIGURED\n", embedding.get(0))
-                                .replace("KV\n", embedding.get(1))
-                                .replace("DOOR\n", embedding.get(2))
-                                .replace("KIT\n", withoutImports(embedding.get(3)))
+                                .replace("SERVER\n", embedding.get(1))
+                                .replace("KV\n", embedding.get(2))
+                                .replace("DOOR\n", embedding.get(3))
+                                .replace("KIT\n", withoutImports(embedding.get(4)))
                                 .replace("START\n", guide.get(0))
                                 .replace("FORM\n", guide.get(1)));
         compile(host, program);
         String[] addresses =
-                FreePorts.pick(6).stream().map(port -> "127.0.0.1:" + port).toArray(String[]::new);
+                FreePorts.pick(7).stream().map(port -> "127.0.0.1:" + port).toArray(String[]::new);
         assertThat(run("Program", addresses))
                 .contains(
                         "the kit passed it",
                         "apple is 4",
                         "apples: 1 at lsn 1",
                         "a configured node counts 1",
+                        "a server counts 2",
                         "three nodes count 1");
     }
 
