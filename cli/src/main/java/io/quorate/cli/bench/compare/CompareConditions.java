@@ -49,10 +49,11 @@ public final class CompareConditions {
                     + ", without an application class archive.");
         }
         if (systems.contains(ComparedSystem.ETCD)) {
-            conditions.add("etcd " + PeerServers.etcdVersion().orElseThrow()
-                    + ": default settings, with pre-vote and a quota of 8 GiB. It takes one"
-                    + " gRPC call for each put, and keeps every revision in its own synced store instead of RocksDB, so it does more work than the"
-                    + " others. It has no heap limit and no JIT compiler, but its Java client must warm up and takes much of the CPU time.");
+            conditions.add(
+                    "etcd " + PeerServers.etcdVersion().orElseThrow()
+                            + ": default settings, with pre-vote and a quota of 8 GiB. It takes one"
+                            + " gRPC call for each put, and keeps every revision in its own synced store instead of RocksDB, so it does more work than the"
+                            + " others. It has no heap limit and no JIT compiler, but its Java client must warm up and takes much of the CPU time.");
         }
         return conditions;
     }
