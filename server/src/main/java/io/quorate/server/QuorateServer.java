@@ -50,7 +50,7 @@ public final class QuorateServer implements AutoCloseable {
     private final NodeId name;
     private final Duration drainTimeout;
     private final HealthCheck health;
-    private final MetricRegistry metrics = new MetricRegistry();
+    private final MetricRegistry metrics = new ExportedRegistry();
     private final ClusterApi api = new ClusterApi();
 
     // Each is set once during the start, while HTTP threads may already read it.
@@ -152,7 +152,10 @@ public final class QuorateServer implements AutoCloseable {
         return http.map(NodeHttpServer::address);
     }
 
-    /** Returns the metrics of the node as a whole; each shard has a registry of its own. What you add is served at {@code /metrics}. */
+    /**
+     * Returns the metrics of the node as a whole; each shard has a registry of its own. What you add is served at {@code /metrics}. Name
+     * it like {@code orders_total} or {@code orders_total;shop=east}; a name with other characters throws {@link IllegalStateException}.
+     */
     public MetricRegistry metrics() {
         return metrics;
     }

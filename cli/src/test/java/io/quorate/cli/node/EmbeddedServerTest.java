@@ -2,6 +2,7 @@ package io.quorate.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.process.FreePorts;
@@ -80,6 +81,8 @@ class EmbeddedServerTest {
         try (QuorateServer restarted = builder.http(http).start()) {
             await().atMost(TIMEOUT).until(restarted::isReady);
             restarted.metrics().counter("shop_orders_total").inc(3);
+            assertThatThrownBy(() -> restarted.metrics().counter("shop-orders")).hasMessageContaining("cannot export");
+            assertThat(get(tls, "/api/v1/replication/topology")).contains("\"orders\"");
 
             assertThat(get(tls, "/metrics"))
                     .containsPattern("(?m)^shop_orders_total\\S* 3")
