@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -45,6 +46,10 @@ final class StandbyOperations {
      */
     static JsonNode demote(HostedShard shard, JsonNode arguments, Duration timeout) {
         VersionOperations.checkLeads(shard);
+        if (shard.descriptor().shard().equals(ShardId.METADATA)) {
+            throw new AdminException(
+                    "REFUSED", "shard meta is the cluster's own; as a standby it would stop all administration");
+        }
         Optional<LogHistory> successor = Optional.ofNullable(
                         arguments.path("successor").textValue())
                 .map(text -> DescriptorJson.parse(
