@@ -20,8 +20,11 @@ dataDirectory: ../data/n1
 # Jars with your own applications; a directory stands for an application's jar together with its libraries. Every node needs them.
 # applications: [inventory.jar]
 
-# Where /metrics, /health and /ready are served; left out, they are not.
+# Where the HTTP API, the topology page, /metrics, /health and /ready are served; left out, they are not.
 http: 127.0.0.1:7101
+
+# A port for only /health and /ready. It uses the tls section, but never asks for a client certificate.
+# probes: 127.0.0.1:7201
 
 # File with a key of 32 bytes or more that this cluster and another one share, so that standbys can be reached over HTTP
 # ('quorate standby attach SHARD http://HOST:PORT'). Left out, nothing is sent or taken that way. Make one: openssl rand -hex 32

@@ -83,6 +83,7 @@ public final class ConfigFile {
                         text -> listen.isPresent()
                                 ? DaemonConfig.requireOther(address.apply(text), listen.get())
                                 : address.apply(text)));
+        Optional<ListenAddress> probes = root.optional("probes", orUrl(root, address));
         Preset preset = root.optional("preset", Preset::parse).orElse(Preset.LAN);
         List<Path> applications = root.list("applications", this::path);
         long memory = root.optional("memory", SizeText.within(DaemonConfig.LEAST_MEMORY, DaemonConfig.MOST_MEMORY))
@@ -119,6 +120,7 @@ public final class ConfigFile {
                 data.orElseThrow().normalize(),
                 applications,
                 http,
+                probes,
                 preset,
                 tls,
                 allowAnybody,

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param dataDirectory absolute; holds all that it keeps
  * @param applications jars, or directories of jars, with the user's applications
  * @param http where it serves metrics and health, if it does
+ * @param probes where it serves health checks to callers without a certificate, if it does
  * @param preset timings and sizes
  * @param tls for every port; without it all of them are on the loopback interface
  * @param allowAnybody with TLS that is not mutual, whether the node may listen beyond the loopback interface all the same
@@ -48,6 +49,7 @@ public record DaemonConfig(
         Path dataDirectory,
         List<Path> applications,
         Optional<ListenAddress> http,
+        Optional<ListenAddress> probes,
         Preset preset,
         Optional<TlsFiles> tls,
         boolean allowAnybody,

@@ -70,6 +70,7 @@ public final class NodeDaemon implements AutoCloseable {
                 .drainTimeout(config.drain())
                 .metrics(config.metrics());
         config.http().ifPresent(address -> server.http(address.toString()));
+        config.probes().ifPresent(address -> server.probes(address.toString()));
         return server;
     }
 

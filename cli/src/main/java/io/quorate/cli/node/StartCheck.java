@@ -44,6 +44,13 @@ public record StartCheck(List<Problem> problems, List<String> warnings) {
         if (config.http().filter(http -> overlap(http, config.listen())).isPresent()) {
             problems.add(new Problem("http", config.http().get() + " overlaps with 'listen': choose another port"));
         }
+        config.probes().ifPresent(probes -> {
+            unbindable("probes", probes).ifPresent(problems::add);
+            if (overlap(probes, config.listen())
+                    || config.http().filter(http -> overlap(http, probes)).isPresent()) {
+                problems.add(new Problem("probes", probes + " overlaps with 'listen' or 'http': choose another port"));
+            }
+        });
         if (config.advertise().lookUp().isEmpty()) {
             warnings.add("the advertised host '" + config.advertise().host()
                     + "' has no address yet; other nodes reach this one once it has");
