@@ -6,16 +6,24 @@ import io.quorate.cli.http.ApiCaller.Exchange;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.api.ClusterApi;
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
@@ -27,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -49,8 +58,33 @@ class HttpApiTest {
     private static final List<String> ADDRESSES = new ArrayList<>();
     private static final List<ApiCaller> NODES = new ArrayList<>();
 
+    private static final CompletableFuture<Void> RELEASED = new CompletableFuture<>();
+
     private static ClusterAdmin admin;
     private static ApiCaller api;
+
+    /** The key-value application, which applies the value "held" only once the test releases it. */
+    private static final class HeldKv implements Application {
+        private final KvApplication kv = new KvApplication();
+
+        @Override
+        public String name() {
+            return kv.name();
+        }
+
+        @Override
+        public ApplyResult apply(LogEntry entry, StateTransaction transaction) {
+            if (entry.payload().utf8().endsWith("held")) {
+                RELEASED.join();
+            }
+            return kv.apply(entry, transaction);
+        }
+
+        @Override
+        public Bytes query(Bytes query, StateView view) {
+            return kv.query(query, view);
+        }
+    }
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
@@ -61,7 +95,8 @@ class HttpApiTest {
             String http = "127.0.0.1:" + ports.get(4 + i);
             ADDRESSES.add("127.0.0.1:" + ports.get(i));
             NodeBuilder node = QuorateNode.builder(name, ADDRESSES.get(i), directory.resolve(name))
-                    .memory(RocksDbMemory.local());
+                    .memory(RocksDbMemory.local())
+                    .applications(ApplicationCatalog.of(List.of(HeldKv::new, LogApplication::new)));
             SERVERS.add(QuorateServer.builder(node)
                     .http(http)
                     .failover()
@@ -164,6 +199,17 @@ class HttpApiTest {
         eventually(() -> api.get(KEYS + "lock?consistency=eventual").expect(200, "c"));
         eventually(() -> api.get(KEYS + "lock?consistency=bounded&maxStalenessMillis=100")
                 .expect(200, "c"));
+    }
+
+    @Test
+    void aWriteThatIsAppliedAfterItsTimeoutIsIndeterminate() {
+        api.post("shards", "{'name':'slow','nodes':['n1']}").expect(201);
+        try {
+            api.put("shards/slow/keys/k", "held").expect(504, "\"outcome\":\"indeterminate\"");
+        } finally {
+            RELEASED.complete(null);
+        }
+        eventually(() -> api.get("shards/slow/keys/k").expect(200, "held"));
     }
 
     @Test

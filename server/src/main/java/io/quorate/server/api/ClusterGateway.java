@@ -9,7 +9,6 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.ModuleContext;
-import io.quorate.statemachine.raft.TlsManagers;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -26,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.apache.ratis.grpc.GrpcTlsConfig;
 
 /** The connections through which the routes reach the cluster. Thread-safe; its methods block. */
 final class ClusterGateway implements AutoCloseable {
@@ -116,11 +114,9 @@ final class ClusterGateway implements AutoCloseable {
             ClientConfig config = ClientConfig.of(clientSeeds.toArray(String[]::new))
                     .withCluster(node.cluster())
                     .withTimeout(KEY_TIMEOUT);
-            QuorateClient next = QuorateClient.create(node.settings()
-                    .tls()
-                    .map(files -> new GrpcTlsConfig(TlsManagers.keys(files), TlsManagers.trust(files), files.mutual()))
-                    .map(config::withTls)
-                    .orElse(config));
+            QuorateClient next = QuorateClient.create(
+                    node.settings().tls().map(config::withTls).orElse(config));
+
             clients.removeIf(QuorateClient::isClosed);
             Executor later = CompletableFuture.delayedExecutor(2 * KEY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             clients.forEach(old -> later.execute(old::close));

@@ -1,0 +1,237 @@
+package io.quorate.cli.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.quorate.cli.http.ApiCaller.Exchange;
+import io.quorate.cli.process.FreePorts;
+import io.quorate.cli.tls.TestCertificates;
+import io.quorate.server.QuorateServer;
+import io.quorate.server.tls.TlsMaterial;
+import io.quorate.statemachine.access.AccessPolicy;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.ship.HttpShipping;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** Every route with every role, by certificate and by token, on a node with an access policy. */
+@Tag("integration")
+class HttpAccessTest {
+    private static final List<String> RANKS = List.of("anyone", "reader", "writer", "operator", "node");
+    private static final String TABLE = """
+            anyone GET /health
+            anyone GET /ready
+            anyone GET /
+            anyone GET /ui
+            anyone GET /ui/
+            anyone GET /ui/{file}
+            anyone GET /api/v1/openapi.json
+            reader GET /metrics
+            reader GET /api/v1/replication/topology
+            reader GET /api/v1/replication/health
+            reader GET /api/v1/shards
+            reader GET /api/v1/shards/{shard}
+            reader GET /api/v1/shards/{shard}/slots
+            reader GET /api/v1/shards/{shard}/keys
+            reader GET /api/v1/shards/{shard}/keys/{key}
+            reader GET /api/v1/planner
+            reader GET /api/v1/planner/plan
+            reader GET /api/v1/planner/history
+            writer PUT /api/v1/shards/{shard}/keys/{key}
+            writer DELETE /api/v1/shards/{shard}/keys/{key}
+            operator POST /api/v1/wal/apply
+            operator POST /api/v1/replication/failover
+            operator POST /api/v1/replication/promote
+            operator POST /api/v1/replication/demote
+            operator POST /api/v1/replication/replicas
+            operator DELETE /api/v1/replication/replicas
+            operator POST /api/v1/shards
+            operator DELETE /api/v1/shards/{shard}
+            operator POST /api/v1/shards/{shard}/slots
+            operator PATCH /api/v1/shards/{shard}/slots/{slot}
+            operator DELETE /api/v1/shards/{shard}/slots/{slot}
+            operator PATCH /api/v1/planner
+            operator PUT /api/v1/planner/maintenance/{node}
+            operator DELETE /api/v1/planner/maintenance/{node}
+            operator PUT /api/v1/planner/spares/{node}
+            operator DELETE /api/v1/planner/spares/{node}
+            """;
+    private static final Logger AUDIT = (Logger) LoggerFactory.getLogger("io.quorate.audit");
+    private static final ListAppender<ILoggingEvent> AUDITED = new ListAppender<>();
+    private static final AccessToken TOKEN = AccessToken.generate();
+
+    private static QuorateServer server;
+    private static ApiCaller anonymous;
+    private static ApiCaller withCertificate;
+    private static ApiCaller withToken;
+    private static ApiCaller probe;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        TlsFiles own = TestCertificates.make(directory, "n1", "EC", List.of("-ext", "bc:c"));
+        TlsFiles ann = TestCertificates.issue(own, "ann", List.of());
+        List<String> addresses =
+                FreePorts.pick(3).stream().map(port -> "127.0.0.1:" + port).toList();
+        NodeBuilder node = QuorateNode.builder("n1", addresses.get(0), directory.resolve("data"))
+                .tls(own)
+                .access(policy("anyone"));
+        server = QuorateServer.builder(node)
+                .http(addresses.get(1))
+                .probes(addresses.get(2))
+                .failover()
+                .start();
+        try (ClusterAdmin admin =
+                new ClusterAdmin(addresses.subList(0, 1), Optional.of(own), Duration.ofMinutes(1), line -> {})) {
+            admin.init(1);
+            admin.createShard(new ShardId("orders"), "kv", List.of(), 1);
+        }
+        SSLContext trusting = SSLContext.getInstance("TLS");
+        trusting.init(null, new TrustManager[] {TlsMaterial.load(own).trust()}, null);
+        anonymous = caller(trusting, addresses.get(1));
+        withToken = anonymous.with("Authorization", "Bearer " + TOKEN.secret());
+        withCertificate = caller(TlsMaterial.load(ann).context(), addresses.get(1));
+        probe = caller(trusting, addresses.get(2));
+    }
+
+    private static ApiCaller caller(SSLContext tls, String address) {
+        return new ApiCaller(
+                HttpClient.newBuilder().sslContext(tls).build(), "https://" + address, new OpenApiDocument(), Map.of());
+    }
+
+    /** Gives the role to the certificate 'ann' and, if a token may have it, to the token 'bob'. */
+    private static AccessPolicy policy(String rank) {
+        AccessPolicy.Builder policy = AccessPolicy.builder().certificate("n1", AccessRole.NODE);
+        if (!rank.equals("anyone")) {
+            AccessRole role = AccessRole.valueOf(rank.toUpperCase(Locale.ROOT));
+            policy.certificate("ann", role)
+                    .token("bob", role == AccessRole.NODE ? AccessRole.OPERATOR : role, TOKEN.sha256());
+        }
+        return policy.build();
+    }
+
+    private static void grant(String rank) {
+        server.node().access().update(policy(rank));
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        server.close();
+    }
+
+    @Test
+    void theTableHasEveryRoute() {
+        assertThat(TABLE.lines().map(row -> row.split(" ", 2)[1]))
+                .containsExactlyInAnyOrderElementsOf(OpenApiDocument.routes().keySet());
+    }
+
+    @Test
+    void everyRouteAdmitsExactlyItsRoles() {
+        checkTable(anonymous, "anyone", 401);
+        for (String rank : RANKS) {
+            grant(rank);
+            checkTable(withCertificate, rank, 403);
+            checkTable(withToken, rank, rank.equals("anyone") ? 401 : 403);
+        }
+    }
+
+    private static void checkTable(ApiCaller caller, String rank, int refusal) {
+        TABLE.lines().map(row -> row.split(" ")).forEach(row -> {
+            String path = row[2].replace("{shard}", "orders")
+                    .replace("{file}", "replication/topology")
+                    .replaceAll("\\{\\w+}", "n1");
+            Exchange answer = caller.json(row[1], path, row[1].matches("POST|PATCH") ? "{}" : "");
+            if (RANKS.indexOf(rank) < RANKS.indexOf(row[0])) {
+                answer.expect(refusal, "needs the role " + row[0]);
+            } else if (path.equals(HttpShipping.PATH)) {
+                answer.expect(403, "shippingKey");
+            } else {
+                assertThat(answer.status())
+                        .as("%s %s as %s: %s", row[1], path, rank, answer.text())
+                        .isIn(200, 302, 400, 404);
+            }
+        });
+    }
+
+    @Test
+    void theNodesOwnCertificateDoesNotOpenTheMetadata() {
+        grant("writer");
+        withToken.get("shards/meta/keys").expect(403);
+        withToken.get("shards/%6Deta/keys/node/n1").expect(403);
+        withToken.put("shards/meta/keys/node/n1", "{}").expect(403);
+        withToken
+                .get("replication/topology")
+                .expect(200, "\"name\":\"token bob\",\"role\":\"writer\",\"mayOperate\":false");
+        grant("operator");
+        withToken.get("shards/meta/keys/node/n1").expect(200);
+        withToken.delete("shards/meta/keys/node/n1").expect(409);
+    }
+
+    @Test
+    void probesNeedNoCertificateAndGetNoDetails() {
+        for (ApiCaller caller : List.of(probe, anonymous)) {
+            assertThat(caller.get("/health").expect(200, "\"healthy\":true").text())
+                    .doesNotContain("orders");
+        }
+        probe.get("/metrics").expect(404);
+        probe.get("shards").expect(404);
+        grant("reader");
+        withToken.get("/health").expect(200, "orders");
+    }
+
+    @Test
+    void actionsAndRefusalsAreAuditedUnderTheCallersName() {
+        Level before = AUDIT.getLevel();
+        AUDITED.list = new CopyOnWriteArrayList<>();
+        AUDITED.start();
+        AUDIT.setLevel(Level.INFO);
+        AUDIT.addAppender(AUDITED);
+        try {
+            grant("operator");
+            withToken
+                    .json("PATCH", "planner", " ".repeat(9000) + "{'maxFailed':\n2}")
+                    .expect(200);
+            grant("reader");
+            // The log limits refusals, and other tests may have used up the current window.
+            Awaitility.await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                withToken.put("shards/orders/keys/secret", "").expect(403);
+                withCertificate
+                        .with("Origin", "https://other.invalid")
+                        .get("shards/orders/keys/secret")
+                        .expect(403, "FOREIGN_ORIGIN");
+                assertThat(AUDITED.list.stream().map(ILoggingEvent::getFormattedMessage))
+                        .contains("[n1] PATCH /api/v1/planner {\"maxFailed\": 2} by token bob")
+                        .anyMatch(line -> line.matches(".*refused: PUT /api/v1/shards/orders/keys.*token bob.*"))
+                        .anyMatch(line -> line.matches(".*refused: .*other.invalid.* by CN=ann"))
+                        .noneMatch(line -> line.contains("secret") || line.contains(TOKEN.secret()));
+            });
+        } finally {
+            AUDIT.detachAppender(AUDITED);
+            AUDIT.setLevel(before);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.quorate.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.server.api.ApiViews.Availability;
+import io.quorate.server.api.ApiViews.MemberHealthView;
+import io.quorate.server.api.ApiViews.RebuildKind;
+import io.quorate.server.api.ApiViews.RebuildView;
+import io.quorate.server.api.ApiViews.TopologyView;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Incarnation;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Statuses without metadata, as nodes of an older version give them. */
+class TopologyAssemblyTest {
+    private final Map<String, RepeatedCall.Reply<JsonNode>> replies = new HashMap<>();
+
+    private static PeerId peer(int node) {
+        return new PeerId(new NodeId("n" + node), new Incarnation(node));
+    }
+
+    private ObjectNode replica(int node, int leader, long epoch) {
+        ObjectNode status = DescriptorJson.object()
+                .put("node", "n" + node)
+                .put("address", "n" + node + ":1")
+                .put("cluster", "c");
+        replies.put("n" + node + ":1", new RepeatedCall.Reply<>(Optional.of(status), "", 0));
+        ObjectNode replica = status.putArray("shards")
+                .addObject()
+                .put("shard", "meta")
+                .put("generation", 1)
+                .put("self", peer(node).toString())
+                .put("leader", peer(leader).toString())
+                .put("leads", node == leader)
+                .put("epoch", epoch)
+                .put("appliedIndex", 9000)
+                .put("committedIndex", 9000);
+        for (int member = 1; member <= 3; member++) {
+            replica.withArray("/peers")
+                    .add(DescriptorJson.write(new Peer(peer(member), "n" + member + ":1", Role.VOTER)));
+        }
+        return replica;
+    }
+
+    private TopologyView topology() {
+        NodeReports reports = new NodeReports(new NodeId("n1"), replies, MissingNode.getInstance());
+        return new TopologyAssembly(reports).assemble(new ClusterId(new UUID(1, 1)), Optional.empty(), List.of());
+    }
+
+    @Test
+    void aDeposedLeaderIsNotShownAsLeaderAndItsLagCountsFromTheNewOne() {
+        replica(1, 1, 4).put("appliedIndex", 8990).put("committedIndex", 8990);
+        replica(2, 2, 5);
+        replies.put("n3:1", new RepeatedCall.Reply<>(Optional.empty(), "connection refused", 0));
+
+        TopologyView topology = topology();
+        assertThat(topology.metadataLeader()).isEqualTo("n2");
+        assertThat(topology.shards().get(0).replicas())
+                .extracting(MemberHealthView::lagEntries)
+                .containsExactly(10L, 0L, null);
+        assertThat(topology.health().problems()).containsExactly("node n3: connection refused");
+        assertThat(topology.health().state()).isEqualTo(Availability.DEGRADED);
+    }
+
+    @Test
+    void rebuildsShowTheirProgressAndTheirReplicasAreNoSuccessors() {
+        replica(1, 1, 1).put("stripeParts", 12).put("missingStripeParts", 2);
+        replica(2, 1, 1).put("appliedIndex", 3000);
+        replica(3, 1, 1).put("appliedIndex", -1).put("receivedBytes", 4096);
+
+        assertThat(topology().rebuilds())
+                .containsExactly(
+                        new RebuildView("meta", null, RebuildKind.STRIPES, 10, 12L),
+                        new RebuildView("meta", "n2", RebuildKind.LOG, 3000, 9000L),
+                        new RebuildView("meta", "n3", RebuildKind.CHECKPOINT, 4096, null));
+        assertThatThrownBy(() -> ReplicationApi.successor(topology(), ShardId.METADATA))
+                .hasMessageContaining("no other voter");
+    }
+}
