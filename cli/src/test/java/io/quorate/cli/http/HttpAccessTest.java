@@ -21,7 +21,9 @@ import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -93,7 +95,8 @@ class HttpAccessTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        TlsFiles own = TestCertificates.make(directory, "n1", "EC", List.of("-ext", "bc:c"));
+        TlsFiles own = TestCertificates.make(
+                directory, "n1", "EC", List.of("-ext", "bc:c", "-ext", "san=ip:127.0.0.1,dns:n1.invalid"));
         TlsFiles ann = TestCertificates.issue(own, "ann", List.of());
         List<String> addresses =
                 FreePorts.pick(3).stream().map(port -> "127.0.0.1:" + port).toList();
@@ -189,6 +192,24 @@ class HttpAccessTest {
         grant("operator");
         withToken.get("shards/meta/keys/node/n1").expect(200);
         withToken.delete("shards/meta/keys/node/n1").expect(409);
+    }
+
+    @Test
+    void theHostMustBeANameInTheNodesCertificate() throws IOException {
+        grant("reader");
+        assertThat(getWithHost("/api/v1/shards", "n1.invalid:7101")).startsWith("HTTP/1.1 200");
+        assertThat(getWithHost("/api/v1/shards", "other.invalid")).contains("FOREIGN_HOST");
+        assertThat(getWithHost("/health", "other.invalid")).startsWith("HTTP/1.1 200");
+    }
+
+    private static String getWithHost(String path, String host) throws IOException {
+        int port = server.httpAddress().orElseThrow().getPort();
+        try (Socket socket =
+                withCertificate.client().sslContext().getSocketFactory().createSocket("127.0.0.1", port)) {
+            String request = "GET " + path + " HTTP/1.1\r\nConnection: close\r\nHost: " + host + "\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     @Test

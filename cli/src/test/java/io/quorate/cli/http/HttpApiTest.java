@@ -353,7 +353,7 @@ class HttpApiTest {
         api.put("planner/maintenance/n9", "").expect(404, "UNKNOWN_NODE");
         api.put("shards/none/keys/k", "").expect(404, "UNKNOWN_SHARD");
         api.get(KEYS + "k?consistancy=eventual").expect(400, "consistancy");
-        api.get("shards/a").expect(404);
+        eventually(() -> api.get("shards/a").expect(404));
         api.put("shards/meta/keys/cluster", "").expect(409, "rejected");
         api.delete("shards/meta?confirm=true").expect(409, "rejected");
         api.post("replication/demote", "{'shard':'meta','confirm':true}").expect(409, "rejected");
@@ -390,6 +390,7 @@ class HttpApiTest {
             assertThat(topology.at("/nodes/0/zone")).isEqualTo("east");
         });
         api.get("replication/health").expect(503, "down");
+        api.get("shards/a").expect(503, "METADATA_UNAVAILABLE");
         api.post("shards?timeoutMillis=300", "{'name':'late'}").expect(503, "rejected");
         api.get(KEYS + "absent?consistency=eventual").expect(404, "UNKNOWN_KEY");
     }

@@ -66,14 +66,21 @@ final class ApiViews {
             return shards.stream()
                     .filter(shard -> shard.name().equals(id.value()))
                     .findFirst()
-                    .orElseThrow(() -> new HttpProblem(404, "UNKNOWN_SHARD", "no shard '" + id + "' in the cluster"));
+                    .orElseThrow(() -> unknown("UNKNOWN_SHARD", "shard '" + id + "'"));
         }
 
         NodeView node(NodeId id) {
             return nodes.stream()
                     .filter(node -> node.name().equals(id.value()))
                     .findFirst()
-                    .orElseThrow(() -> new HttpProblem(404, "UNKNOWN_NODE", "no node '" + id + "' in the cluster"));
+                    .orElseThrow(() -> unknown("UNKNOWN_NODE", "node '" + id + "'"));
+        }
+
+        private HttpProblem unknown(String code, String what) {
+            return metadataLeader == null
+                    ? new HttpProblem(
+                            503, "METADATA_UNAVAILABLE", what + " was not found, but the metadata shard has no leader")
+                    : new HttpProblem(404, code, "no " + what + " in the cluster");
         }
     }
 

@@ -15,11 +15,13 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -39,6 +41,7 @@ final class ClusterGateway implements AutoCloseable {
     // Guarded by this.
     private final List<QuorateClient> clients = new ArrayList<>();
     private final Set<String> clientSeeds = new LinkedHashSet<>();
+    private final Map<ShardId, UUID> clientGroups = new HashMap<>();
     private boolean closed;
 
     ClusterGateway(ModuleContext node) {
@@ -102,13 +105,19 @@ final class ClusterGateway implements AutoCloseable {
         return found;
     }
 
-    /** A client's seeds are fixed, so a shard on a new node takes a new client. The old one closes after its requests have ended. */
+    /**
+     * A client's seeds are fixed, and it remembers each shard's session and members. So a shard on a new node, or one that was created
+     * again, takes a new client. The old one closes after its requests have ended.
+     */
     synchronized ShardClient client(ShardDescriptor shard) {
         if (closed) {
             throw notServing();
         }
         List<String> members = shard.peers().stream().map(Peer::address).toList();
-        if (clients.isEmpty() || !clientSeeds.containsAll(members)) {
+        UUID group = shard.groupId();
+        boolean recreated = !clientGroups.getOrDefault(shard.shard(), group).equals(group);
+        if (clients.isEmpty() || recreated || !clientSeeds.containsAll(members)) {
+            clientGroups.clear();
             clientSeeds.addAll(survey.addresses());
             clientSeeds.addAll(members);
             ClientConfig config = ClientConfig.of(clientSeeds.toArray(String[]::new))
@@ -122,6 +131,7 @@ final class ClusterGateway implements AutoCloseable {
             clients.forEach(old -> later.execute(old::close));
             clients.add(0, next);
         }
+        clientGroups.put(shard.shard(), group);
         return clients.get(0).shard(shard.shard());
     }
 
