@@ -1,0 +1,167 @@
+package io.quorate.tests.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.security.auth.module.UnixSystem;
+import io.quorate.server.ui.TopologyPage;
+import java.io.File;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.WebDriverException;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.remote.RemoteWebDriver;
+
+/**
+ * The Chromium on the PATH, headless and unable to resolve host names. Its driver is started here and used as a remote one, so
+ * Selenium Manager, which downloads browsers, never runs. Elements are named by CSS selectors.
+ */
+final class Browser implements AutoCloseable {
+    private final ChromeDriverService service;
+    private final RemoteWebDriver driver;
+    private String origin;
+
+    Browser() throws IOException {
+        ChromeOptions options = new ChromeOptions()
+                .setBinary(onPath("chromium"))
+                .addArguments("--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync")
+                .addArguments("--disable-background-networking", "--disable-component-update", "--no-proxy-server")
+                .addArguments("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
+                .addArguments("--disable-dev-shm-usage", "--window-size=1280,1600");
+        if (new UnixSystem().getUid() == 0) {
+            options.addArguments("--no-sandbox");
+        }
+        options.setCapability("goog:loggingPrefs", Map.of("browser", "ALL", "performance", "ALL"));
+        service = new ChromeDriverService.Builder()
+                .usingDriverExecutable(onPath("chromedriver"))
+                .build();
+        service.start();
+        try {
+            driver = new RemoteWebDriver(service.getUrl(), options, false);
+        } catch (RuntimeException e) {
+            service.stop();
+            throw e;
+        }
+    }
+
+    private static File onPath(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .map(directory -> new File(directory, program))
+                .filter(file -> file.isFile() && file.canExecute())
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        program + " is not on the PATH. On Debian, run: apt-get install chromium chromium-driver"));
+    }
+
+    /** Opens the page at a loopback port, and discards the logs of earlier pages. */
+    void open(int port) {
+        driver.get("about:blank");
+        log("browser");
+        log("performance");
+        origin = "http://127.0.0.1:" + port;
+        driver.get(origin + TopologyPage.PATH);
+    }
+
+    /** Returns the visible text of each match, read at one instant. */
+    List<String> texts(String selector) {
+        Object texts =
+                script("return [...document.querySelectorAll(arguments[0])].map(e => e.innerText.trim())", selector);
+        return ((List<?>) texts).stream().map(String::valueOf).toList();
+    }
+
+    void awaitText(String selector, String... parts) {
+        eventually(() -> assertThat(String.join("\n", texts(selector)))
+                .as(() -> selector + " in " + texts("body"))
+                .contains(parts));
+    }
+
+    void awaitAbsent(String selector) {
+        eventually(() -> assertThat(texts(selector)).as(selector).isEmpty());
+    }
+
+    /** Clicks an element as soon as it is there and enabled. */
+    void click(String selector) {
+        clickEvenIfDisabled(selector + ":not([aria-disabled=true])");
+    }
+
+    void clickEvenIfDisabled(String selector) {
+        eventually(() -> driver.findElement(By.cssSelector(selector)).click());
+    }
+
+    void press(CharSequence... keys) {
+        new Actions(driver).sendKeys(keys).perform();
+    }
+
+    void tabTo(String selector) {
+        for (int presses = 0; presses < 50 && !hasFocus(selector); presses++) {
+            press(Keys.TAB);
+        }
+        assertThat(hasFocus(selector)).as("Tab reaches %s", selector).isTrue();
+    }
+
+    boolean hasFocus(String selector) {
+        return Boolean.TRUE.equals(script("return document.activeElement.matches(arguments[0])", selector));
+    }
+
+    Object script(String source, Object... arguments) {
+        return driver.executeScript(source, arguments);
+    }
+
+    /** Asserts that the page has asked only its own origin, and has caused no script error or violation of its policy. */
+    void assertNoOutsideRequestOrError() throws IOException {
+        ObjectMapper json = new ObjectMapper();
+        List<String> urls = new ArrayList<>();
+        for (String line : log("performance")) {
+            JsonNode event = json.readTree(line).path("message");
+            if (event.path("method").asText().equals("Network.requestWillBeSent")) {
+                urls.add(event.at("/params/request/url").asText());
+            }
+        }
+        assertThat(urls).isNotEmpty().allMatch(url -> url.startsWith(origin + "/"));
+        assertThat(log("browser")).allMatch(line -> line.startsWith(origin + "/api/"), "a failed call to the API");
+    }
+
+    private List<String> log(String type) {
+        return driver.manage().logs().get(type).getAll().stream()
+                .map(LogEntry::getMessage)
+                .toList();
+    }
+
+    /** Selects the button of the action with this title. */
+    static String action(String title) {
+        return "button[aria-label$='" + title + "']";
+    }
+
+    static String shard(String name) {
+        return "[data-shard='" + name + "']";
+    }
+
+    static void eventually(ThrowingRunnable assertion) {
+        await().atMost(Duration.ofSeconds(40))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreExceptionsInstanceOf(WebDriverException.class)
+                .untilAsserted(assertion);
+    }
+
+    @Override
+    public void close() {
+        try {
+            driver.quit();
+        } finally {
+            service.stop();
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package io.quorate.tests.page;
+
+import static io.quorate.tests.page.Browser.action;
+import static io.quorate.tests.page.Browser.shard;
+import static io.quorate.tests.page.GeneratedAnswers.add;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
+
+/** The page on generated answers. */
+@Tag("integration")
+class PageStatesTest {
+    private static final String NAMES = "tr.shard th";
+    private static Browser browser;
+    private GeneratedAnswers answers;
+    private ObjectNode cluster = GeneratedAnswers.cluster(3);
+
+    @BeforeAll
+    static void startBrowser() throws IOException {
+        browser = new Browser();
+    }
+
+    @AfterAll
+    static void stopBrowser() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
+
+    @BeforeEach
+    void startServer() throws IOException {
+        answers = new GeneratedAnswers();
+    }
+
+    @AfterEach
+    void checkRequestsAndStopServer() throws IOException {
+        try {
+            browser.assertNoOutsideRequestOrError();
+        } finally {
+            answers.close();
+        }
+    }
+
+    private void open(String headline) {
+        answers.show(cluster);
+        browser.open(answers.port());
+        browser.awaitText("h1", headline);
+    }
+
+    @Test
+    void aThousandShardsArePagedAndFilteredWithProblemsFirst() {
+        cluster = GeneratedAnswers.cluster(1000);
+        cluster.withObject("/shards/900").put("state", "down").remove("leader");
+        for (int i = 500; i < 600; i++) {
+            cluster.withObject("/shards/" + i).put("state", "degraded");
+        }
+        open("1 shard is down");
+        assertThat(browser.texts("#problems button")).containsExactly("Shard s900", "100 shards");
+        assertThat(browser.texts(NAMES)).hasSize(25).startsWith("s900", "s500", "s501");
+        browser.click("#shards nav button:last-child");
+        assertThat(browser.texts(NAMES)).hasSize(25).endsWith("s999");
+        browser.press("/", "s77");
+        assertThat(browser.texts(NAMES)).hasSize(11).startsWith("s77", "s770");
+        browser.press(" node:n9");
+        browser.awaitText("#shards", "No shard matches");
+        browser.click("#problems li:last-child button");
+        browser.awaitText("#shards", "100 of 1,000");
+    }
+
+    @Test
+    void updatesThatReorderRowsKeepFocusSelectionAndTheOpenDialog() {
+        open("healthy");
+        browser.click(shard("s2") + " button");
+        browser.script(
+                "getSelection().selectAllChildren(document.querySelector(arguments[0]))", shard("s2") + " .leader");
+        cluster.withObject("/shards/2").put("state", "degraded");
+        answers.show(cluster);
+        browser.awaitText("h1", "degraded");
+        assertThat(browser.texts(NAMES)).containsExactly("s2", "s0", "s1");
+        assertThat(browser.hasFocus(shard("s2") + " button")).isTrue();
+        assertThat(browser.script("return String(getSelection())")).isEqualTo("n1");
+
+        browser.click(action("Remove n3 from s2"));
+        browser.awaitText("dialog[open]", "deleted permanently", "One more failure would stop all writes");
+        cluster.withObject("/shards/2/replicas/1").put("health", "failed");
+        answers.show(cluster);
+        browser.awaitText("dialog[open]", "2 voters, 1 working. This is no majority");
+        assertThat(browser.hasFocus("#cancel")).isTrue();
+        browser.press(Keys.ESCAPE);
+        assertThat(browser.hasFocus(action("Remove n3 from s2"))).isTrue();
+        assertThat(answers.changes()).isEmpty();
+    }
+
+    @Test
+    void textStaysTextInEverySection() {
+        String markup = "<img src=x onerror=alert(1)><b>" + "long".repeat(100);
+        String text = markup + Character.toString(0x202e);
+        cluster.withObject("/nodes/2")
+                .put("name", text)
+                .put("zone", text)
+                .put("health", "failed")
+                .put("reason", text);
+        cluster.put("cluster", text).withObject("/shards/1").put("name", text);
+        add(cluster, "rebuilds")
+                .put("shard", text)
+                .put("node", text)
+                .put("kind", "log")
+                .put("done", 4)
+                .put("total", 10);
+        add(cluster, "standbys")
+                .put("shard", text)
+                .put("name", text)
+                .put("target", text)
+                .put("state", "paused")
+                .put("lagEntries", 7);
+        add(cluster, "history")
+                .put("id", 1)
+                .put("began", "2020-01-01T00:00:00Z")
+                .put("outcome", "done")
+                .putObject("action")
+                .put("summary", text)
+                .put("reason", text);
+        open("degraded");
+        browser.click(".node.bad button[aria-label]");
+        for (String part :
+                List.of("header", "#problems", "#nodes", "#shards", "#rebuilds", "#standbys", "#planner", "dialog")) {
+            browser.awaitText(part, markup + "\\u202e");
+        }
+        browser.awaitText("main", "4 of 10 entries", "7 entries behind");
+        assertThat(browser.texts("b, [onerror]")).isEmpty();
+        assertThat(browser.script("return document.documentElement.scrollWidth <= innerWidth"))
+                .isEqualTo(true);
+    }
+
+    @Test
+    void aFailedChangeShowsItsProblemAndIsNotRepeated() {
+        open("healthy");
+        browser.click(action("Start maintenance of n2"));
+        browser.click("#confirm");
+        browser.awaitText("dialog[open]", "may still take effect", "<b>n2</b> did not answer");
+        assertThat(answers.changes()).containsExactly("PUT /api/v1/planner/maintenance/n2");
+    }
+
+    @Test
+    void aHungNodeMakesThePageStaleUntilItAnswersAgain() {
+        open("healthy");
+        browser.click(action("Start maintenance of n2"));
+        answers.hang();
+        browser.awaitText("h1", "Stale");
+        browser.awaitText("dialog[open]", "disabled while the data is stale");
+        browser.clickEvenIfDisabled("#confirm");
+        answers.show(cluster);
+        browser.awaitText("h1", "healthy");
+        assertThat(answers.changes()).isEmpty();
+    }
+
+    @Test
+    void anAnswerThatCannotBeDrawnDoesNotLeaveTheLastVerdictStanding() {
+        open("healthy");
+        cluster.remove("shards");
+        answers.show(cluster);
+        browser.awaitText("h1", "cannot show");
+    }
+
+    @Test
+    void aReaderSignsInAndIsToldWhyActionsAreDisabled() {
+        cluster.withObject("/caller")
+                .put("role", "reader")
+                .put("mayOperate", false)
+                .put("reason", "ada is a reader");
+        answers.requireToken("right");
+        open("Sign in");
+        browser.press("wrong", Keys.ENTER);
+        browser.awaitText("[role=alert]", "the token is unknown");
+        browser.press("right", Keys.ENTER);
+        browser.awaitText("main", "Read-only: ada is a reader");
+        browser.clickEvenIfDisabled(action("Start maintenance of n2"));
+        browser.awaitText("#notices", "ada is a reader");
+        assertThat(browser.texts("dialog[open]")).isEmpty();
+
+        open("healthy");
+        browser.click("header button:last-child");
+        assertThat(browser.texts("#shards")).isEmpty();
+        open("Sign in");
+    }
+}
