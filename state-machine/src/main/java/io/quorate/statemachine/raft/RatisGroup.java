@@ -81,13 +81,13 @@ final class RatisGroup implements ConsensusGroup {
         }
 
         /**
-         * Ratis closes a newcomer whose election timeout ends before it has the configuration that adds it. Its vote may be needed, so it is
-         * reopened, and then waits for a leader without a timeout.
+         * Ratis closes a newcomer whose election timeout ends before it has the configuration that adds it, and likewise a voter that has
+         * the one that removes it. Its vote may be needed, so it is reopened, and then waits for a leader without a timeout.
          */
         @Override
         public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
             super.notifyServerShutdown(role, allServer);
-            if (!allServer && view.isOutsideConfiguration() && !context.health().isLogBroken()) {
+            if (!allServer && view.mayOnlyVote() && !context.health().isLogBroken()) {
                 reopen.run();
             }
         }

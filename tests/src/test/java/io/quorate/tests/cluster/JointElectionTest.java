@@ -22,12 +22,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -35,6 +37,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -62,6 +65,9 @@ class JointElectionTest {
 
     private final Set<String> muted = ConcurrentHashMap.newKeySet();
     private final AtomicLong newcomerMatch = new AtomicLong();
+    private final Map<String, Long> lastOffered = new ConcurrentHashMap<>();
+    private final Map<String, Long> acknowledgedAtMost = new ConcurrentHashMap<>();
+    private final Map<String, Long> discardedAfter = new ConcurrentHashMap<>();
     private Partition partition;
     private InProcessCluster cluster;
     private ShardDescriptor shard;
@@ -217,6 +223,42 @@ class JointElectionTest {
     }
 
     @Test
+    void aVoterThatHasItsOwnRemovalStillVotes() {
+        loseLeaderDuringStuckRemoval(true);
+    }
+
+    @Test
+    void aVoterDoesNotGetItsOwnRemovalBeforeTheOthers() {
+        loseLeaderDuringStuckRemoval(false);
+    }
+
+    /** @param shared whether one of the remaining followers gets the joint configuration */
+    private void loseLeaderDuringStuckRemoval(boolean shared) {
+        leader.membership().put(newcomer, TIMEOUT).join();
+        append(leader, WriteConcern.ALL).join();
+        long joint = leader.status().committedIndex() + 1;
+        acknowledgedAtMost.put("n4", joint - 1);
+        discardedAfter.put(followers.get(0), joint - 1);
+        discardedAfter.put(followers.get(1), shared ? joint : joint - 1);
+        leader.membership().remove(newcomer.id(), TIMEOUT);
+        await().atMost(TIMEOUT).until(() -> lastOffered.get(followers.get(1)) >= joint);
+        append(leader, WriteConcern.MAJORITY);
+        await("the end of the removal's delay")
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ofSeconds(3))
+                .until(() -> !shared || newcomerMatch.get() >= joint);
+
+        followers.forEach(cluster::stop); // The removed voter's election timeout is to end before theirs.
+        loseLeader();
+        acknowledgedAtMost.clear();
+        discardedAfter.clear();
+        await().pollDelay(Duration.ofSeconds(2)).until(() -> true);
+        followers.forEach(cluster::start);
+
+        assertCommitsAgain();
+    }
+
+    @Test
     void aVoterGetsItsOwnRemovalIfTheOthersCannotCommitIt() {
         leader.membership().put(newcomer, TIMEOUT).join();
         cluster.stop(followers.get(0));
@@ -286,12 +328,29 @@ class JointElectionTest {
                         if (node.equals("n4")) {
                             newcomerMatch.accumulateAndGet(match, Math::max);
                         }
-                        if (match < 0 || !muted.contains(node)) {
+                        if (match < 0
+                                || !muted.contains(node) && match <= acknowledgedAtMost.getOrDefault(node, match)) {
                             super.sendMessage(answer);
                         }
                     }
                 };
-                return next.startCall(watched, headers);
+                return discarding(node, next.startCall(watched, headers));
+            }
+        };
+    }
+
+    /** Loses entries without breaking the stream, so that the node answers heartbeats and the leader stays in office. */
+    private <Q> ServerCall.Listener<Q> discarding(String node, ServerCall.Listener<Q> listener) {
+        return new SimpleForwardingServerCallListener<>(listener) {
+            @Override
+            public void onMessage(Q message) {
+                long last = message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0
+                        ? append.getEntries(append.getEntriesCount() - 1).getIndex()
+                        : -1;
+                if (last <= discardedAfter.getOrDefault(node, last)) {
+                    super.onMessage(message);
+                }
+                lastOffered.merge(node, last, Math::max);
             }
         };
     }

@@ -20,7 +20,8 @@ import org.apache.ratis.util.LifeCycle;
  * does not know the candidate, so a shard whose leader fails while it adds a fourth voter would elect no other.
  *
  * <p>The usual rules hold: one durable vote per term, and none against a leader that is still heard. The candidate's log must be strictly
- * newer, since otherwise it has no configuration that this replica lacks. The caller holds the group's append gate.
+ * newer, since otherwise it has no configuration that this replica lacks; only a voter that is being removed also accepts an equal
+ * log. The caller holds the group's append gate.
  */
 final class TransitionVotes {
     private static final String SERVER = "RaftServerImpl";
@@ -66,9 +67,17 @@ final class TransitionVotes {
                 return Optional.empty();
             }
             return Optional.ofNullable((TermIndex) LAST_ENTRY.invoke(state))
-                    .filter(last -> last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) < 0)
+                    .filter(this::isCandidateUpToDate)
                     .map(last -> reply(request.getPreVote() || vote(), last));
         }
+    }
+
+    private boolean isCandidateUpToDate(TermIndex last) {
+        int order = last.compareTo(TermIndex.valueOf(request.getCandidateLastEntry()));
+        return order < 0
+                || order == 0
+                        && division.getRaftConf().getPreviousPeers().stream()
+                                .anyMatch(voter -> voter.getId().equals(division.getId()));
     }
 
     private boolean isStarting() {

@@ -121,11 +121,17 @@ public final class RaftView implements GroupView {
                 .orElse(true);
     }
 
-    /** Returns true if this replica's newest configuration gives it no vote; also after the group has closed itself. */
-    public boolean isOutsideConfiguration() {
+    /**
+     * Returns true if this replica cannot campaign, but an election may need its vote: its newest configuration lacks it, or is removing
+     * it from an even number of voters. It also answers after the group has closed itself.
+     */
+    public boolean mayOnlyVote() {
         try {
             RaftServer.Division division = server.get().getDivision(group);
-            return division.getRaftConf().getPeer(division.getId()) == null;
+            RaftConfiguration latest = division.getRaftConf();
+            return latest.getPeer(division.getId()) == null
+                    || !ids(latest.getCurrentPeers()).contains(self())
+                            && latest.getPreviousPeers().size() % 2 == 0;
         } catch (IOException removed) {
             return false;
         }

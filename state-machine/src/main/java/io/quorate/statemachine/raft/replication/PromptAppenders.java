@@ -109,8 +109,7 @@ public final class PromptAppenders implements RpcType {
             RaftContext shard = ((RaftContext.Source) division.getStateMachine()).context();
             this.senders = shard.senders();
             this.transfers = new CheckpointTransfers(follower);
-            this.removal = new RemovalDelay(
-                    follower.getId(), Duration.ofMillis(division.properties().maxRpcTimeoutMs()));
+            this.removal = new RemovalDelay(division, follower.getId(), senders);
             this.witnesses = shard.witnesses();
             this.fromWitness = shard.state().isWitness();
             this.toWitness = RaftView.isWitness(follower.getPeer());
@@ -200,7 +199,9 @@ public final class PromptAppenders implements RpcType {
         }
 
         private boolean sendsOnlyHeartbeats() {
-            return withheld || lacksUnreadable() || removal.isRunning();
+            return withheld
+                    || lacksUnreadable()
+                    || removal.withholds(getFollower().getNextIndex());
         }
 
         @Override
@@ -272,7 +273,7 @@ public final class PromptAppenders implements RpcType {
             if (request == null) { // Ratis' word for nothing to send
                 return null;
             }
-            request = removal.trim(request, committed);
+            request = removal.trim(request);
             int entries = request.getEntriesCount();
             if (entries > 0) {
                 boolean small = request.getSerializedSize() < Math.min(LARGE_BYTES, requestBytes / 2);
@@ -296,7 +297,7 @@ public final class PromptAppenders implements RpcType {
             boolean lost =
                     sentIndex > Math.max(follower.getMatchIndex(), getRaftLog().getLastCommittedIndex())
                             && !hasPendingDataRequests()
-                            && !hasAppendEntries()
+                            && (!hasAppendEntries() || removal.withholds(follower.getNextIndex()))
                             && System.nanoTime() - sentNanos > AGAIN_NANOS;
             if (lost) {
                 follower.computeNextIndex(next -> Math.min(next, sentIndex));

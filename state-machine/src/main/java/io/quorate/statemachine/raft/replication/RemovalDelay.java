@@ -1,53 +1,93 @@
 package io.quorate.statemachine.raft.replication;
 
+import io.quorate.topology.PeerId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
 
 /**
- * Delays the joint configuration on its way to the voter that it removes. Ratis closes such a voter at its next election timeout, but if the
- * leader fails then, an even number of voters may need its vote. The others normally commit the change without it; if they cannot, it gets
- * the entry after the delay. Written by one sender's thread.
+ * Limits what is sent to a voter that is being removed from an even number of voters. If the leader fails, the next one may need its vote.
+ * Ratis does not let it campaign once it has the joint configuration, so from then on its log must not be the longest.
+ *
+ * <p>It therefore gets that entry only after a majority of the remaining voters, and no later one until the change is complete. It also
+ * waits for a delay, in which the others normally commit the change alone. Written by one sender's thread.
  */
 final class RemovalDelay {
-    private final RaftPeerId follower;
-    private final long delayNanos;
-    private boolean begun;
-    private volatile long untilNanos = System.nanoTime();
+    private record Joint(long index, List<RaftPeerProto> remaining, long dueNanos) {}
 
-    RemovalDelay(RaftPeerId follower, Duration delay) {
+    private final RaftServer.Division leader;
+    private final RaftPeerId follower;
+    private final Senders senders;
+    private volatile Optional<Joint> pending = Optional.empty();
+
+    RemovalDelay(RaftServer.Division leader, RaftPeerId follower, Senders senders) {
+        this.leader = leader;
         this.follower = follower;
-        this.delayNanos = delay.toNanos();
+        this.senders = senders;
     }
 
     /** Returns the request without the entries that must not be sent yet. */
-    AppendEntriesRequestProto trim(AppendEntriesRequestProto request, long committedIndex) {
+    AppendEntriesRequestProto trim(AppendEntriesRequestProto request) {
+        if (pending.isPresent() && isComplete(pending.get().index())) {
+            pending = Optional.empty(); // The follower has stayed as an observer.
+        }
         for (int i = 0; i < request.getEntriesCount(); i++) {
             LogEntryProto entry = request.getEntries(i);
-            if (entry.hasConfigurationEntry()
-                    && entry.getIndex() > committedIndex
-                    && removesFollower(entry.getConfigurationEntry())) {
-                if (!begun) {
-                    begun = true;
-                    untilNanos = System.nanoTime() + delayNanos;
-                }
-                return isRunning()
-                        ? request.toBuilder()
-                                .clearEntries()
-                                .addAllEntries(request.getEntriesList().subList(0, i))
-                                .build()
-                        : request;
+            if (entry.hasConfigurationEntry() && pending.isEmpty()) {
+                note(entry.getIndex(), entry.getConfigurationEntry());
+            }
+            if (withholds(entry.getIndex())) {
+                return request.toBuilder()
+                        .clearEntries()
+                        .addAllEntries(request.getEntriesList().subList(0, i))
+                        .build();
             }
         }
         return request;
     }
 
-    boolean isRunning() {
-        return System.nanoTime() - untilNanos < 0;
+    boolean withholds(long index) {
+        Joint joint = pending.orElse(null);
+        if (joint == null || index < joint.index()) {
+            return false;
+        }
+        return index > joint.index() || System.nanoTime() - joint.dueNanos() < 0 || !isOnRemainingMajority(joint);
+    }
+
+    private void note(long index, RaftConfigurationProto configuration) {
+        if (removesFollower(configuration) && !isComplete(index)) {
+            long delayNanos =
+                    Duration.ofMillis(leader.properties().maxRpcTimeoutMs()).toNanos();
+            pending = Optional.of(new Joint(index, configuration.getPeersList(), System.nanoTime() + delayNanos));
+        }
+    }
+
+    /** A later change can begin only after this one, and may need the follower again. */
+    private boolean isComplete(long jointIndex) {
+        RaftConfiguration latest = leader.getRaftConf();
+        return latest.getLogEntryIndex() > jointIndex
+                && (latest.getLogEntryIndex() <= leader.getRaftLog().getLastCommittedIndex()
+                        || latest.getPeer(follower) != null);
+    }
+
+    private boolean isOnRemainingMajority(Joint joint) {
+        long holders = joint.remaining().stream()
+                .filter(voter -> durableIndexOf(voter) >= joint.index())
+                .count();
+        return holders > joint.remaining().size() / 2;
+    }
+
+    private long durableIndexOf(RaftPeerProto voter) {
+        return voter.getId().equals(leader.getId().toByteString())
+                ? leader.getRaftLog().getFlushIndex()
+                : senders.matchIndex(PeerId.parse(voter.getId().toStringUtf8()));
     }
 
     private boolean removesFollower(RaftConfigurationProto joint) {
