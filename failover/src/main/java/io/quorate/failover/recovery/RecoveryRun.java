@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Carries out the plan of one census. Every step may have been done before, by a run that was interrupted. Blocking. */
 final class RecoveryRun {
+    private final String id = UUID.randomUUID().toString();
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
     private final SurvivorCensus census;
@@ -60,7 +62,7 @@ final class RecoveryRun {
                 plan.shards(Treatment.REBUILD).stream()
                         .map(ShardRecovery::shard)
                         .toList());
-        ObjectNode declaration = ClusterCalls.none().set("lost", RecoveryProtocol.texts(plan.lost()));
+        ObjectNode declaration = ClusterCalls.none().put("run", id).set("lost", RecoveryProtocol.texts(plan.lost()));
         declaration.set("intent", intent.write());
         for (PeerId survivor : plan.survivors()) {
             progress.accept("fencing the lost nodes on " + survivor.node());
@@ -102,7 +104,7 @@ final class RecoveryRun {
 
     private void rebuild(ShardDescriptor next) {
         PeerId source = next.peers().get(0).id();
-        ObjectNode arguments = ClusterCalls.none().set("next", DescriptorJson.write(next));
+        ObjectNode arguments = ClusterCalls.none().put("run", id).set("next", DescriptorJson.write(next));
         List<String> others = census.remainsOf(next.shard()).current().stream()
                 .filter(replica -> replica.open() && !replica.peer().equals(source))
                 .map(replica -> census.addressOf(replica.peer()))

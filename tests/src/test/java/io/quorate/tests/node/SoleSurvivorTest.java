@@ -2,6 +2,7 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.failover.recovery.RecoveryResult;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
@@ -77,6 +78,46 @@ class SoleSurvivorTest {
             assertThat(cluster.recover("n2 n3", line -> {}).plan().shards())
                     .allMatch(shard -> shard.treatment() == Treatment.NONE);
             assertOldMajorityIsFenced(cluster, ordered.get(0));
+        }
+    }
+
+    @Test
+    void aLostNodeCannotStartAgainEvenWithoutTheSurvivor(@TempDir Path directory) throws IOException {
+        try (LossScenario cluster = new LossScenario(directory, "n1 n2")) {
+            cluster.stop("n2");
+            assertThat(cluster.recover("n2", step -> {}).failures()).isEmpty();
+
+            assertThat(catchThrowable(() -> cluster.start("n2")))
+                    .as("the start beside the survivor")
+                    .hasMessageContaining("declared lost");
+            cluster.stop("n1");
+            assertThat(catchThrowable(() -> cluster.start("n2")))
+                    .as("the start alone")
+                    .hasMessageContaining("declared lost");
+        }
+    }
+
+    @Test
+    void aRunThatWasOvertakenIsRefused(@TempDir Path directory) throws IOException {
+        try (LossScenario cluster = new LossScenario(directory, "n1 n2")) {
+            ShardId shard = cluster.create("raft", Consensus.RAFT, "n1 n2");
+            cluster.put(shard, 0, 1, "n1");
+            cluster.stop("n2");
+
+            RecoveryResult overtaken = cluster.recover("n2", step -> {
+                if (step.startsWith("shard raft: starting")) {
+                    assertThatThrownBy(() -> cluster.recover("n2", other -> {
+                                if (other.equals(step)) {
+                                    throw new Crash();
+                                }
+                            }))
+                            .isInstanceOf(Crash.class);
+                }
+            });
+
+            assertThat(overtaken.failures().get(shard)).as("the overtaken run").contains("another run has taken over");
+            assertThat(cluster.recover("n2", step -> {}).failures()).isEmpty();
+            cluster.assertHas(shard, 1);
         }
     }
 

@@ -26,6 +26,7 @@ import io.quorate.wal.stripe.chunk.NodeChunks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -44,6 +45,9 @@ public final class RecoveryOperations implements NodeModule {
     private ModuleContext node;
     private ReplicaRecovery replicas;
 
+    /** The run that declared itself last since this node started; guarded by this. */
+    private Optional<String> latestRun = Optional.empty();
+
     public RecoveryOperations(NodeChunks chunks) {
         this.chunks = chunks;
     }
@@ -61,7 +65,7 @@ public final class RecoveryOperations implements NodeModule {
                         RecoveryProtocol.SET_ASIDE,
                         this::setAside,
                         RecoveryProtocol.BEGIN,
-                        (arguments, answer) -> replicas.begin(toBootstrap(arguments)),
+                        (arguments, answer) -> begin(arguments),
                         RecoveryProtocol.ADOPT,
                         (arguments, answer) -> metadata().adopt(arguments),
                         RecoveryProtocol.REMOVE,
@@ -151,6 +155,7 @@ public final class RecoveryOperations implements NodeModule {
             }
         }
         replicas.file().write(lost, wanted.write().toString());
+        latestRun = Optional.of(arguments.path("run").asText());
     }
 
     private synchronized void finish(JsonNode arguments) throws IOException {
@@ -166,6 +171,15 @@ public final class RecoveryOperations implements NodeModule {
                     "REFUSED",
                     "node " + node.self().node() + " has no such part in a recovery of shard " + next.shard());
         }
+        // An overtaken run could set aside the chunks of a generation that has begun.
+        // The metadata has no chunks, and is resumed before the declaration.
+        if (!next.shard().equals(MetadataShard.ID)
+                && !latestRun.equals(Optional.of(arguments.path("run").asText()))) {
+            throw new AdminException(
+                    "REFUSED",
+                    "node " + node.self().node()
+                            + " has restarted, or another run has taken over the recovery; repeat the command");
+        }
         return next;
     }
 
@@ -174,12 +188,16 @@ public final class RecoveryOperations implements NodeModule {
                 .withPeers(List.of(new Peer(node.self(), node.address(), Role.VOTER)));
     }
 
-    private void seal(JsonNode arguments, ObjectNode answer) throws IOException {
+    private synchronized void begin(JsonNode arguments) throws IOException {
+        replicas.begin(toBootstrap(arguments));
+    }
+
+    private synchronized void seal(JsonNode arguments, ObjectNode answer) throws IOException {
         replicas.seal(toBootstrap(arguments), RecoveryProtocol.list(arguments.path("others"), JsonNode::asText))
                 .ifPresent(state -> answer.put("lsn", state.last().value()).put("unused", state.unusedEntries()));
     }
 
-    private void setAside(JsonNode arguments, ObjectNode answer) throws IOException {
+    private synchronized void setAside(JsonNode arguments, ObjectNode answer) throws IOException {
         ShardDescriptor next = declared(arguments, source -> true);
         answer.put(
                 "files",

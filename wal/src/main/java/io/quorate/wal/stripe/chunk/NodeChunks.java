@@ -74,7 +74,7 @@ public final class NodeChunks {
 
     /**
      * Moves the files that entries after an LSN named to {@code orphaned/SUCCESSOR}, where nothing collects them. A recovered log assigns
-     * those LSNs again, and with them the files' names. Only the first complete call for a successor and an LSN has an effect. A call
+     * those LSNs again, and with them the files' names. It may be repeated, but not after the successor has begun. A call
      * with a later LSN brings back the files that it covers.
      *
      * @param successor the consensus group that continues the log
@@ -83,18 +83,14 @@ public final class NodeChunks {
     public synchronized int setAsideAfter(UUID group, Lsn last, UUID successor) throws IOException {
         Path directory = root.resolve(group.toString());
         Path target = root.resolve("orphaned").resolve(successor.toString());
-        Path done = target.resolveSibling(successor + ".after-" + last.value());
         DurableFiles.createDirectories(target);
-        if (!Files.exists(done)) {
-            for (String name : namesIn(target, group, epoch -> epoch.compareTo(last) <= 0)) {
-                if (!Files.exists(directory.resolve(name))) {
-                    DurableFiles.move(target.resolve(name), directory.resolve(name));
-                }
+        for (String name : namesIn(target, group, epoch -> epoch.compareTo(last) <= 0)) {
+            if (!Files.exists(directory.resolve(name))) {
+                DurableFiles.move(target.resolve(name), directory.resolve(name));
             }
-            for (String name : namesIn(directory, group, epoch -> epoch.compareTo(last) > 0)) {
-                DurableFiles.move(directory.resolve(name), target.resolve(name));
-            }
-            DurableFiles.createDirectories(done);
+        }
+        for (String name : namesIn(directory, group, epoch -> epoch.compareTo(last) > 0)) {
+            DurableFiles.move(directory.resolve(name), target.resolve(name));
         }
         return Directory.onDisk(target).names().size();
     }

@@ -42,7 +42,7 @@ class OrphanedChunksTest {
     }
 
     @Test
-    void filesOfLostEntriesAreSetAsideOnce(@TempDir Path root) throws IOException {
+    void aRepetitionSetsAsideWhatWasWrittenInBetween(@TempDir Path root) throws IOException {
         NodeChunks chunks = new NodeChunks(root, 0);
         for (ChunkFile file : List.of(file(5, 5), file(5, 7), file(6, 6))) {
             begin(chunks, file);
@@ -52,7 +52,8 @@ class OrphanedChunksTest {
         assertThat(held(chunks)).containsExactly(file(5, 5));
 
         begin(chunks, file(6, 6));
-        assertThat(chunks.setAsideAfter(GROUP, new Lsn(5), SUCCESSOR)).isEqualTo(2);
-        assertThat(held(chunks)).containsOnly(file(5, 5), file(6, 6));
+        begin(chunks, file(8, 8));
+        assertThat(chunks.setAsideAfter(GROUP, new Lsn(5), SUCCESSOR)).isEqualTo(3);
+        assertThat(held(chunks)).containsExactly(file(5, 5));
     }
 }
