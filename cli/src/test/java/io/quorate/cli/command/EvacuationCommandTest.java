@@ -136,6 +136,11 @@ class EvacuationCommandTest {
 
         assertThat(drain.err()).contains("[1/2] moving shard paxos to n6");
         assertThat(drain.out()).contains("node n2 is drained");
+        ok("shards create later");
+        assertThat(ok("peers list later"))
+                .as("although n2 has the fewest replicas")
+                .doesNotContain("n2.");
+        ok("shards remove later --yes");
         ok("nodes remove n2 --yes");
     }
 

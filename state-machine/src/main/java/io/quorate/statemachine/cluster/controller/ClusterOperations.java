@@ -133,8 +133,8 @@ public final class ClusterOperations {
                         replicas + " replicas are wanted, and the cluster has " + known.size()
                                 + (known.size() == 1 ? " node" : " nodes") + "; add nodes, or ask for fewer replicas");
             }
-            wanted.addAll(placement(known)
-                    .choose(shard, FailoverRecord.placeable(metadata, known.keySet(), replicas), replicas));
+            wanted.addAll(
+                    placement(known).choose(shard, FailoverRecord.placeable(metadata, known, replicas), replicas));
         }
         List<Peer> peers = new ArrayList<>();
         for (NodeId name : wanted) {

@@ -2,7 +2,9 @@ package io.quorate.statemachine.cluster.metadata;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -15,10 +17,15 @@ public final class FailoverRecord {
 
     private FailoverRecord() {}
 
-    /** Returns the nodes for a new shard: without spares and nodes in maintenance, as far as enough others remain. */
-    public static Set<NodeId> placeable(MetadataShard metadata, Set<NodeId> nodes, int replicas) {
+    /** Returns the nodes for a new shard: without drained nodes, nodes in maintenance and spares, as far as enough others remain. */
+    public static Set<NodeId> placeable(MetadataShard metadata, Map<NodeId, NodeRecord> nodes, int replicas) {
         JsonNode policy = metadata.get(KEY).orElseGet(DescriptorJson::object).path(POLICY);
-        Set<NodeId> left = new TreeSet<>(nodes);
+        Set<NodeId> left = new TreeSet<>(nodes.keySet());
+        for (NodeId node : List.copyOf(left)) {
+            if (left.size() > replicas && nodes.get(node).chunks() == ChunkUse.NONE) {
+                left.remove(node);
+            }
+        }
         for (String reserved : List.of(MAINTENANCE, SPARES)) {
             for (JsonNode name : policy.path(reserved)) {
                 if (left.size() > replicas) {
