@@ -71,7 +71,14 @@ final class ChaosCluster implements AutoCloseable {
     /** The same in a directory that was taken before. */
     static ChaosCluster start(ProcessCluster processes, Role third, UnaryOperator<JavaProcessSpec> tuning)
             throws IOException, InterruptedException {
-        ChaosCluster cluster = new ChaosCluster(new NodeProcesses(processes, NODES, JVM, SETTINGS, tuning), third);
+        return start(processes, third, SETTINGS, tuning);
+    }
+
+    /** Takes the lines that each node's file gets in place of the usual ones. */
+    static ChaosCluster start(
+            ProcessCluster processes, Role third, String settings, UnaryOperator<JavaProcessSpec> tuning)
+            throws IOException, InterruptedException {
+        ChaosCluster cluster = new ChaosCluster(new NodeProcesses(processes, NODES, JVM, settings, tuning), third);
         try {
             cluster.nodes.launchAll(NODES);
             cluster.admin.init(NODES);

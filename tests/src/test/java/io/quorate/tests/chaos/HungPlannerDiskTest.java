@@ -2,11 +2,13 @@ package io.quorate.tests.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.process.ProcessCluster;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.failover.plan.FailoverDecision.Outcome;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The shards are idle, so nothing but the planner, which runs on the hung node itself, has a reason to move their leaders. */
+/**
+ * The shards are idle, and their election timeouts outlast a garbage collection. So nothing but the planner, which runs on the hung node
+ * itself, has a reason to move their leaders.
+ */
 @Tag("chaos")
 class HungPlannerDiskTest {
     private static final NodeId N1 = new NodeId("n1");
@@ -32,7 +37,9 @@ class HungPlannerDiskTest {
             throws Exception {
         String library = PreloadedLibrary.compile("hungfsync", directory).toString();
         try (ChaosCluster cluster = ChaosCluster.start(
-                directory.resolve("nodes"),
+                ProcessCluster.open(directory.resolve("nodes"), true),
+                Role.VOTER,
+                "preset: many-shards\n",
                 spec -> spec.withEnv(Map.of(
                         "LD_PRELOAD",
                         library,
