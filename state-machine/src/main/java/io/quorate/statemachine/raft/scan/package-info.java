@@ -7,8 +7,8 @@
  * closed segment that ends early if it is the last; and after a killed process it counts as flushed what was never fsynced.
  *
  * <p>The judgement is pure ({@link io.quorate.statemachine.raft.scan.FrameDecoder}, {@link
- * io.quorate.statemachine.raft.scan.SegmentWalk}, {@link io.quorate.statemachine.raft.scan.TailJudge}, {@link
- * io.quorate.statemachine.raft.scan.LogLayout}): bytes in, verdict out. {@link io.quorate.statemachine.raft.scan.RaftLogScanner} is
+ * io.quorate.statemachine.raft.scan.SegmentWalk}, {@link io.quorate.statemachine.raft.scan.TailJudge}):
+ * bytes in, verdict out. {@link io.quorate.statemachine.raft.scan.RaftLogScanner} is
  * the shell that reads and repairs.
  *
  * <p>The segment format of Ratis, as read there and relied on here:

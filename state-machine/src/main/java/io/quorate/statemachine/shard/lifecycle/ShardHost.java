@@ -229,7 +229,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
      * Promises durably that this replica does nothing with an entry until {@link #settleEntry}.
      *
      * @return the entry at which its application halted it, if any
-     * @throws SkipRefusedException if the entry may have been applied here, or the shard is not served here
+     * @throws io.quorate.statemachine.shard.apply.SkipRefusedException
+     *     if the entry may have been applied here, or the shard is not served here
      */
     public Optional<HaltedEntry> holdEntry(UUID group, Lsn lsn, int attempt) throws IOException {
         return lives.holdEntry(group, lsn, attempt);
@@ -253,7 +254,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /**
      * Stores the decision on an entry, and lets a replica that was halted at it continue; may be repeated.
      *
-     * @throws SkipRefusedException if the entry was applied here although it is to be skipped; the replica is halted permanently
+     * @throws io.quorate.statemachine.shard.apply.SkipRefusedException
+     *     if the entry was applied here although it is to be skipped; the replica is halted permanently
      */
     public void settleEntry(UUID group, SkipMark mark) throws IOException {
         lives.settleEntry(group, mark);
