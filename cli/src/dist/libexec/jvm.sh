@@ -45,7 +45,9 @@ archive_classes() {
     scratch=$1/rehearsal
     rm -rf "$scratch"
     mkdir "$scratch" || return
-    "$java" -XX:ArchiveClassesAtExit="$scratch/quorate.jsa" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xlog:disable \
+    # The user's credentials are for another cluster.
+    env -u QUORATE_TLS_CA -u QUORATE_TLS_CERT -u QUORATE_TLS_KEY -u QUORATE_TOKEN -u QUORATE_TOKEN_FILE \
+        "$java" -XX:ArchiveClassesAtExit="$scratch/quorate.jsa" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xlog:disable \
         -cp "$1/quorate.jar" io.quorate.cli.rehearsal.Rehearsal "$scratch/nodes" </dev/null &
     rehearsal=$!
     (

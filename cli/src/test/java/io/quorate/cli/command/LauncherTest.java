@@ -248,6 +248,34 @@ class LauncherTest {
         assertThat(run.err()).contains("process " + gone.pid() + " died while it built");
     }
 
+    @Test
+    void theDistributionUsesTheClassArchiveThatItsOwnScriptMakes() throws Exception {
+        Path home = temp.toRealPath().resolve("unpacked");
+        run(Path.of("cp"), "-R", Path.of("src/dist").toAbsolutePath().toString(), home.toString());
+        Path bin = Files.createDirectories(temp.resolve("recording jre/bin"));
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        executable(Files.writeString(bin.resolve("java"), """
+                #!/bin/sh
+                printf '%s\\n' "$@"
+                case $1 in -XX:ArchiveClassesAtExit=*) echo "classes$FAIL$QUORATE_TLS_CA" >"${1#*=}"; exit ${FAIL:-0} ;; esac
+                """));
+        environment.put("JAVA_HOME", bin.getParent().toString());
+        environment.put("QUORATE_TLS_CA", "must not reach the rehearsal");
+        Path link = Files.createSymbolicLink(temp.resolve("link"), home.resolve("bin/quorate"));
+        String option = "-XX:SharedArchiveFile=" + home.resolve("quorate.jsa");
+
+        assertThat(run(link, "a word").out().lines())
+                .endsWith(home.resolve("quorate.jar").toString(), "a word")
+                .doesNotContain(option);
+        assertThat(run(home.resolve("bin/quorate-optimize")).status()).isZero();
+        assertThat(run(link, "status").out().lines()).contains(option);
+
+        environment.put("FAIL", "1");
+        assertThat(run(home.resolve("bin/quorate-optimize")).err()).contains("no class archive was made");
+        assertThat(home.resolve("quorate.jsa")).hasContent("classes");
+        assertThat(home.resolve("rehearsal")).doesNotExist();
+    }
+
     private CommandRun launch(String... args) throws Exception {
         return run(root.resolve("quorate"), args);
     }
