@@ -270,6 +270,8 @@
           <version>3.1.0</version>
           <configuration>
             <java>
+              <!-- The examples are projects of their own, which the root checks. -->
+              <includes><include>src/*/java/**/*.java</include><include>examples/*/src/**/*.java</include></includes>
               <palantirJavaFormat><version>2.80.0</version></palantirJavaFormat>
               <removeUnusedImports/>
               <endWithNewline/>
@@ -287,7 +289,10 @@
             <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle/checkstyle.xml</configLocation>
             <propertiesLocation>${maven.multiModuleProjectDirectory}/config/checkstyle/released.properties</propertiesLocation>
             <includeTestSourceDirectory>true</includeTestSourceDirectory>
-            <sourceDirectories><directory>${project.build.sourceDirectory}</directory></sourceDirectories>
+            <sourceDirectories>
+              <directory>${project.build.sourceDirectory}</directory>
+              <directory>${project.basedir}/examples</directory>
+            </sourceDirectories>
             <testSourceDirectories><directory>${project.build.testSourceDirectory}</directory></testSourceDirectories>
             <includeResources>false</includeResources>
             <includeTestResources>false</includeTestResources>
