@@ -1,0 +1,136 @@
+# Three nodes with mutual TLS. docs/install.md shows how to create the secret quorate-tls and to form the cluster.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: quorate
+data:
+  # Each pod replaces @POD@ and @NAMESPACE@ when it starts.
+  node.yaml: |
+    node: @POD@
+    advertise: @POD@.quorate.@NAMESPACE@.svc.cluster.local:7001
+    listen: 0.0.0.0:7001
+    http: 0.0.0.0:7101
+    probes: 0.0.0.0:7201
+    dataDirectory: /var/lib/quorate/data
+    memory: 512MiB
+    diskReserve: 1GiB
+    tls:
+      certificate: /etc/quorate/tls/tls.crt
+      key: /etc/quorate/tls/tls.key
+      ca: /etc/quorate/tls/ca.crt
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: quorate
+spec:
+  clusterIP: None
+  # A node becomes ready only after it has reached the others by these names.
+  publishNotReadyAddresses: true
+  selector: {app.kubernetes.io/name: quorate}
+  ports:
+    - {name: grpc, port: 7001}
+    - {name: https, port: 7101}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: quorate
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: quorate}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: quorate
+spec:
+  serviceName: quorate
+  replicas: 3
+  # No pod is ready without a majority, so they must start together. Updates still replace one at a time.
+  podManagementPolicy: Parallel
+  minReadySeconds: 15
+  selector:
+    matchLabels: {app.kubernetes.io/name: quorate}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: quorate}
+    spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 30
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app.kubernetes.io/name: quorate}
+      containers:
+        - name: quorate
+          image: quorate:0.1.0-SNAPSHOT
+          command:
+            - sh
+            - -ec
+            - |
+              sed "s/@POD@/$POD/g; s/@NAMESPACE@/$NAMESPACE/g" /etc/quorate/template/node.yaml >/tmp/node.yaml
+              exec quorate node --config /tmp/node.yaml
+          env:
+            - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            # A new pod has a new IP address, so the JVM must not cache the old one for long.
+            - name: QUORATE_JAVA_OPTS
+              value: -Xmx1g -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=2
+            # These are for commands that are run with kubectl exec.
+            - {name: DOMAIN, value: quorate.$(NAMESPACE).svc.cluster.local}
+            - {name: QUORATE_SERVER, value: "quorate-0.$(DOMAIN):7001,quorate-1.$(DOMAIN):7001,quorate-2.$(DOMAIN):7001"}
+            - {name: QUORATE_TLS_CA, value: /etc/quorate/tls/ca.crt}
+            - {name: QUORATE_TLS_CERT, value: /etc/quorate/tls/tls.crt}
+            - {name: QUORATE_TLS_KEY, value: /etc/quorate/tls/tls.key}
+          ports:
+            - {name: grpc, containerPort: 7001}
+            - {name: https, containerPort: 7101}
+            - {name: probes, containerPort: 7201}
+          startupProbe:
+            tcpSocket: {port: probes}
+            periodSeconds: 2
+            failureThreshold: 150
+          readinessProbe:
+            httpGet: {path: /ready, port: probes, scheme: HTTPS}
+            periodSeconds: 5
+            timeoutSeconds: 3
+          # /health fails when one replica needs an operator. A restart would not cure that, and would disturb all other shards.
+          livenessProbe:
+            tcpSocket: {port: probes}
+            periodSeconds: 10
+            failureThreshold: 6
+          resources:
+            requests: {cpu: "1", memory: 3Gi}
+            limits: {memory: 3Gi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/quorate}
+            - {name: template, mountPath: /etc/quorate/template, readOnly: true}
+            - {name: tls, mountPath: /etc/quorate/tls, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: template, configMap: {name: quorate}}
+        - {name: tls, secret: {secretName: quorate-tls, defaultMode: 0440}}
+        - {name: tmp, emptyDir: {}}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 20Gi}
