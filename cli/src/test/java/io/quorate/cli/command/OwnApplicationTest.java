@@ -85,8 +85,9 @@ class OwnApplicationTest {
 
     @Test
     void aNodeThatLacksTheApplicationDoesNotBecomeAMember() throws IOException {
+        // The command registers the node first, so it cannot promise that nothing has changed.
         assertFails(
-                ExitCode.REFUSED,
+                ExitCode.FAILED,
                 "no application 'notes'",
                 "peers add memo " + cluster.nodes().address(4));
         assertThat(run("peers list memo") + run("shards list")).doesNotContain("n4");
@@ -122,7 +123,7 @@ class OwnApplicationTest {
                         >= lsn);
         run("archive stop memo --yes");
 
-        run("archive verify " + archive);
+        CommandRun.run("archive verify " + archive);
         run("restore again --nodes n1 --archive " + archive);
 
         assertThat(run("app query again last")).isEqualTo("archived");

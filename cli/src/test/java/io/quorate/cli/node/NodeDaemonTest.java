@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.tls.TestCertificates;
+import io.quorate.server.QuorateServer;
 import io.quorate.server.net.PortInUseException;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.DataDirectoryException;
@@ -119,7 +120,7 @@ class NodeDaemonTest {
     @Test
     void whatDidNotStartIsNotSaidToHaveStopped() throws Exception {
         DaemonConfig config = config("n1");
-        Logger logger = (Logger) LoggerFactory.getLogger(NodeDaemon.class);
+        Logger logger = (Logger) LoggerFactory.getLogger(QuorateServer.class);
         Level before = logger.getLevel();
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
