@@ -201,7 +201,7 @@ class ConfigFileTest {
             value = {
                 "listne: 127.0.0.1:1 | unknown key 'listne'; did you mean 'listen'?",
                 "datadirectory: d    | did you mean 'dataDirectory'?",
-                "colour: red         | unknown key 'colour'; known here: advertise, archiveKey,",
+                "colour: red         | unknown key 'colour'; known here: accessFile, advertise,",
                 "probes: 0.0.0.0:7201 | can be reached from other machines, and without TLS",
                 "http: 127.0.0.1:0   | port of 1 to 65535",
                 "http: ::1:7101      | in brackets",
