@@ -11,7 +11,9 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.recovery.MetadataRepair;
 import io.quorate.statemachine.cluster.recovery.NodeInventory;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminRecipient;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
@@ -56,6 +58,8 @@ final class SurvivorCensus {
             asked.add(status.path("address").asText());
             if (!status.has("error")) {
                 visit(status);
+            } else if (status.has(AdminProtocol.DENIED)) {
+                greet(status.path("address").asText()).ifPresent(this::visit);
             }
         }
         List<String> more;
@@ -73,6 +77,7 @@ final class SurvivorCensus {
         try {
             return Optional.of(calls.call(address, "hello", ClusterCalls.none(), ClusterCalls.STEP));
         } catch (AdminException silent) {
+            Attempts.rethrowIfDenied(silent);
             return Optional.empty(); // The plan is refused unless it is named as lost.
         }
     }

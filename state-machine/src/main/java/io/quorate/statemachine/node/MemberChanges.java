@@ -97,6 +97,7 @@ final class MemberChanges {
                     transferLeadership(move.shard(), move.to());
                     done.put("moved", true);
                 } catch (AdminException e) {
+                    Attempts.rethrowIfDenied(e);
                     done.put("error", e.getMessage());
                 }
             }

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node;
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.EvacuationReport.Move;
 import io.quorate.statemachine.node.EvacuationSurvey.Replica;
@@ -218,6 +219,7 @@ public final class NodeEvacuation {
                 if (Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
+                Attempts.rethrowIfDenied(e);
                 note(subject, e);
             }
         }

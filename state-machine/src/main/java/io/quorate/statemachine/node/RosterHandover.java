@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.MembersOperations;
 import io.quorate.statemachine.service.AdminException;
@@ -66,6 +67,7 @@ final class RosterHandover {
             JsonNode hello = calls.call(leaving, "hello", ClusterCalls.none(), ClusterCalls.STEP);
             return hello.path("peer").asText().equals(leaving.id().toString());
         } catch (AdminException unreachable) {
+            Attempts.rethrowIfDenied(unreachable);
             return false;
         }
     }

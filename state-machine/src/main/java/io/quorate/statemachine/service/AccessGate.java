@@ -58,7 +58,9 @@ public final class AccessGate implements ServerInterceptor {
 
     /** Returns whether a call ended because a gate refused its caller. */
     public static boolean isRefusal(Status status) {
-        return status.getCode() == Status.Code.PERMISSION_DENIED || status.getCode() == Status.Code.UNAUTHENTICATED;
+        // The engines' transport has the same code for a node of another cluster.
+        return (status.getCode() == Status.Code.PERMISSION_DENIED || status.getCode() == Status.Code.UNAUTHENTICATED)
+                && String.valueOf(status.getDescription()).startsWith("permission denied: ");
     }
 
     @Override

@@ -65,7 +65,7 @@ public record ConnectionProblem(String text, boolean settings) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return new ConnectionProblem(reached ? "no answer in time" : "it cannot be reached in time", false);
         }
-        if (AccessGate.isRefusal(status) && status.getDescription() != null) {
+        if (AccessGate.isRefusal(status)) {
             return new ConnectionProblem(status.getDescription(), true);
         }
         String text = words(status);

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
@@ -28,6 +29,7 @@ public record EachReplica(ClusterCalls calls, ShardId shard, Duration patience) 
         try {
             return calls.callChecked(peer, operation, ClusterCalls.none().put("shard", shard.value()), patience);
         } catch (AdminException e) {
+            Attempts.rethrowIfDenied(e);
             return ClusterCalls.none().put("error", e.getMessage());
         }
     }

@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.controller.NodeRegistry;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.ObjectJson;
 import io.quorate.statemachine.service.AdminException;
@@ -186,6 +187,7 @@ public final class NodeRemoval {
         try {
             return Optional.of(calls.call(node.address(), "status", ClusterCalls.none(), STEP));
         } catch (AdminException e) {
+            Attempts.rethrowIfDenied(e);
             progress.accept("taken for dead: " + e.getMessage());
             return Optional.empty();
         }

@@ -19,6 +19,9 @@ public final class AdminProtocol {
     /** Operations that a node answers for callers of any cluster: the answer names its own, and the caller compares. */
     public static final Set<String> FOR_ANY_CLUSTER = Set.of("hello", "status");
 
+    /** The field that marks a node in a census that is alive, but has refused the caller. */
+    public static final String DENIED = "denied";
+
     /** The argument of {@code shard.close} that gives a committed index at which the node was not a member. */
     public static final String ABSENT_AT = "absentAt";
 

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
 import java.util.Set;
@@ -64,6 +65,13 @@ public final class Attempts {
             now = look.get();
         }
         return now;
+    }
+
+    /** For workflows that go on without a failed node: one that refuses the caller is alive, and will refuse again. */
+    public static void rethrowIfDenied(AdminException failure) {
+        if (failure.error().equals(PermissionDeniedException.ERROR)) {
+            throw failure;
+        }
     }
 
     /** The last try may have had no time left and say so only: what was said before is why it took so long. */

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.concurrent.Completions;
@@ -68,8 +69,14 @@ final class NodeWalk {
     /** All that have been asked, by address: what they say, or their {@code address} and the {@code error}. */
     List<JsonNode> everybody() {
         Map<String, JsonNode> all = new TreeMap<>(statuses);
-        silent.forEach((address, failure) ->
-                all.put(address, DescriptorJson.object().put("address", address).put("error", failure.getMessage())));
+        silent.forEach((address, failure) -> {
+            ObjectNode entry = DescriptorJson.object().put("address", address).put("error", failure.getMessage());
+            all.put(
+                    address,
+                    failure.error().equals(PermissionDeniedException.ERROR)
+                            ? entry.put(AdminProtocol.DENIED, true)
+                            : entry);
+        });
         return List.copyOf(all.values());
     }
 
