@@ -131,7 +131,8 @@ final class ManualShell implements AutoCloseable {
     }
 
     private CommandRun command(String line) {
-        String[] words = Arrays.stream((line.substring(QUORATE.length()) + " --timeout 5m").split(" +"))
+        String timeout = line.startsWith(QUORATE + "certs ") ? "" : " --timeout 5m";
+        String[] words = Arrays.stream((line.substring(QUORATE.length()) + timeout).split(" +"))
                 .map(word -> word.startsWith("$") ? variables.get(word.substring(1)) : word)
                 .toArray(String[]::new);
         if (words[0].equals("status")) { // followers need a moment to learn of a new leader

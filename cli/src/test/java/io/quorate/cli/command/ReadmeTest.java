@@ -1,7 +1,6 @@
 package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.cli.manual.ManualPage;
 import io.quorate.cli.process.FreePorts;
@@ -45,9 +44,9 @@ class ReadmeTest {
 
     @Test
     void aClusterWithMutualTlsIsMadeAsItSays() throws Exception {
-        assumeTrue(ManualShell.isInstalled("openssl"), "openssl is not installed");
+
         List<String> blocks = ManualPage.of("docs/SECURITY.md").blocks("sh").stream()
-                .dropWhile(block -> !block.contains("openssl req -x509"))
+                .dropWhile(block -> !block.contains("certs init"))
                 .limit(2)
                 .toList();
         try (ManualShell shell = new ManualShell(directory, "/tmp/qs")) {
