@@ -114,6 +114,41 @@ class ShardCoreTest {
         answered(A, opening, committed(40));
     }
 
+    @Test
+    void aDeniedAppendIsRejectedOnlyIfNoEarlierAttemptWasLost() {
+        Append lost = append("lost");
+        Append fresh = append("fresh");
+        openSession(lost);
+        step(new ShardEvent.Lost(A, "cut", ready(A), List.of()));
+        step(new ShardEvent.Submitted(List.of(fresh)));
+        located(1, 1, 1);
+        answered(A, ready(A), rejected(RejectReason.PERMISSION_DENIED));
+
+        assertThat(lost.outcome()).isInstanceOf(Indeterminate.class);
+        assertThat(fresh.outcome()).isEqualTo(rejected(RejectReason.PERMISSION_DENIED));
+        assertThat(ready(A)).isEmpty();
+    }
+
+    @Test
+    void aClientThatNoNodeAdmitsStopsAskingUntilItsNextRequest() {
+        Append lost = append("lost");
+        Append fresh = append("fresh");
+        openSession(lost);
+        step(new ShardEvent.Lost(A, "cut", ready(A), List.of()));
+        step(new ShardEvent.Submitted(List.of(fresh)));
+        step(new ShardEvent.LocateRefused(B, rejected(RejectReason.PERMISSION_DENIED)));
+
+        assertThat(lost.outcome()).isInstanceOf(Indeterminate.class);
+        assertThat(((Rejected) fresh.outcome()).reason()).isEqualTo(RejectReason.PERMISSION_DENIED);
+        now += SECOND;
+        assertThat(step(new ShardEvent.Tick())).isEmpty();
+        step(new ShardEvent.Submitted(List.of(append("later"))));
+        now += SECOND;
+        assertThat(step(new ShardEvent.Tick()))
+                .contains(new ShardAction.Locate(B))
+                .noneMatch(ShardAction.Finish.class::isInstance);
+    }
+
     /** Ids of sessions are LSNs and repeat: in the shard of the same name that was created since, the writer is somebody else. */
     @Test
     void aSessionEndsWithTheLifeOfTheShardInWhichItWasOpened() {

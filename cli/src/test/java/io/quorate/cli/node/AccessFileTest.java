@@ -1,0 +1,79 @@
+package io.quorate.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.access.AccessPolicy;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.AccessToken;
+import io.quorate.topology.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AccessFileTest {
+    @TempDir
+    private Path directory;
+
+    private Path write(String text) throws IOException {
+        return Files.writeString(directory.resolve("access.yaml"), text);
+    }
+
+    @Test
+    void everyMistakeIsNamedWithItsLine() throws IOException {
+        Path file = write("""
+                certificates:
+                  reader: [a, 'b*c']
+                  writer: [a]
+                  admin: [d]
+                tokens:
+                  - {name: x, role: node, sha256: abc}
+                  - {name: y, role: reader, sha256: abc}
+                  - {name: z, role: king}
+                """);
+        assertThatThrownBy(() -> AccessFile.read(file, Optional.empty()))
+                .hasMessageContainingAll(
+                        ":2: 'certificates.reader': 'b*c'",
+                        "'a' is listed twice",
+                        ":4: unknown key",
+                        ":6: token 'x' cannot have the role node",
+                        ":7: token 'y' needs its SHA-256",
+                        "no role 'king'",
+                        "'tokens.sha256' is missing");
+    }
+
+    @Test
+    void aTokenThatWasPastedIntoTheFileIsNotQuoted() throws IOException {
+        String secret = AccessToken.generate().secret();
+        Path file = write(secret + ": reader");
+        assertThatThrownBy(() -> AccessFile.read(file, Optional.empty()))
+                .hasMessageContaining("contains a token")
+                .hasMessageNotContaining(secret);
+    }
+
+    @Test
+    void onlyAValidFileThatHasStoppedChangingIsApplied() throws IOException {
+        Path file = write("certificates: {reader: [a]}");
+        AccessPolicy first = AccessFile.read(file, Optional.empty());
+        AccessControl control = new AccessControl(new NodeId("n1"), Optional.of(first));
+        AccessFile watched = new AccessFile(file, Optional.empty(), control);
+        Files.delete(file);
+        watched.poll();
+        for (String text :
+                List.of("certificates: [", "certificates: [", "certificates:", "certificates: {writer: [a]}")) {
+            write(text);
+            watched.poll();
+            assertThat(control.policy()).contains(first);
+        }
+        watched.poll();
+        assertThat(control.policy())
+                .contains(AccessPolicy.builder()
+                        .certificate("a", AccessRole.WRITER)
+                        .build());
+    }
+}
