@@ -15,6 +15,7 @@ import io.quorate.statemachine.wire.ServerResponse.Location;
 import io.quorate.statemachine.wire.ServerResponse.Pong;
 import io.quorate.statemachine.wire.ServerResponse.Welcome;
 import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
@@ -50,11 +51,25 @@ final class RequestHandler {
     /** The reason for a missing role. Older clients get one that they know and do not retry. */
     private RejectReason denied = RejectReason.INVALID;
 
+    /** The shard of the previous request and its group id; both are null before the first. */
+    private ShardDescriptor lastShard;
+
+    private UUID lastGroup;
+
     RequestHandler(ServedShards served, ResultRoom results, Optional<CallAccess> access, Consumer<Answer> answers) {
         this.access = access;
         this.served = served;
         this.answers = answers;
         this.results = results;
+    }
+
+    /** A group id takes an MD5 hash to compute, and most streams address one shard. */
+    private UUID groupOf(ShardDescriptor shard) {
+        if (shard != lastShard) {
+            lastGroup = shard.groupId();
+            lastShard = shard;
+        }
+        return lastGroup;
     }
 
     /** Answers that a request will get. */
@@ -181,7 +196,7 @@ final class RequestHandler {
                     RejectReason.UNKNOWN_SHARD,
                     "node " + served.identity().self().node() + " does not serve shard " + id);
         }
-        UUID present = shard.get().descriptor().groupId();
+        UUID present = groupOf(shard.get().descriptor());
         if (life.filter(wanted -> !wanted.equals(present)).isPresent()) {
             return new Target(
                     Optional.empty(),
