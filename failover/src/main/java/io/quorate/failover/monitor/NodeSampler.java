@@ -14,6 +14,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.health.TransferBackoff;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.membership.Member;
 import io.quorate.wal.membership.MemberState;
@@ -34,6 +35,8 @@ final class NodeSampler {
     private final ModuleContext node;
     private List<NodeRecord> registry = List.of();
     private long registryLsn = -1;
+    private Map<ShardId, ShardAssessment> assessed = Map.of();
+    private final Map<PeerId, String> assessedMembers = new HashMap<>();
 
     NodeSampler(ModuleContext node) {
         this.node = node;
@@ -45,7 +48,7 @@ final class NodeSampler {
         Optional<HostedShard> metadata = node.shards().find(MetadataShard.ID);
         Map<PeerId, String> addresses = new HashMap<>();
         if (metadata.isPresent()) {
-            last.shards().values().forEach(shard -> addMembers(shard, addresses));
+            addresses.putAll(membersOf(last.shards()));
         }
         for (NodeRecord record : metadata.map(this::registry).orElse(List.of())) {
             if (record.isRegistered()) {
@@ -56,6 +59,16 @@ final class NodeSampler {
         addresses.replaceAll(node.shards().addresses()::addressOf);
         addresses.put(node.self(), node.address());
         return new LocalSample(addresses, replicas, suspected());
+    }
+
+    /** The detector publishes the same map until a shard changes, so idle shards are not visited again. */
+    private Map<PeerId, String> membersOf(Map<ShardId, ShardAssessment> shards) {
+        if (shards != assessed) {
+            assessed = shards;
+            assessedMembers.clear();
+            shards.values().forEach(shard -> addMembers(shard, assessedMembers));
+        }
+        return assessedMembers;
     }
 
     /**

@@ -63,7 +63,9 @@ public final class StandbyShippers implements AutoCloseable {
         Map<Key, SlotSource> wanted = new HashMap<>();
         Set<UUID> led = new HashSet<>();
         for (HostedShard shard : shards) {
-            if (shard.status().leads()) {
+            // A shard without slots matters only if a sender may have to be dismissed.
+            if ((!running.isEmpty() || !shard.slots().isEmpty())
+                    && shard.status().leads()) {
                 led.add(shard.descriptor().groupId());
                 for (SlotStatus status : shard.slots()) {
                     source(shard, status.slot())
@@ -113,7 +115,10 @@ public final class StandbyShippers implements AutoCloseable {
         for (HostedShard shard : shards) {
             shard.shipping()
                     .pushBack(
-                            Optional.ofNullable(refusals.get(shard.descriptor().groupId())));
+                            refusals.isEmpty()
+                                    ? Optional.empty()
+                                    : Optional.ofNullable(
+                                            refusals.get(shard.descriptor().groupId())));
         }
     }
 

@@ -106,9 +106,10 @@ public final class HostContext implements EngineContext {
         return host.lives().served().find(group).map(served -> served.shard().group());
     }
 
-    /** Returns the groups of all served shards, of whatever engine. */
+    /** Returns the groups of this engine's served shards. */
     public Stream<ConsensusGroup> groups() {
-        return host.lives().served().all().stream().map(served -> served.shard().group());
+        return host.lives().served().ofEngine(engine).map(served -> served.shard()
+                .group());
     }
 
     /** Returns the members of all served shards, except this node. */

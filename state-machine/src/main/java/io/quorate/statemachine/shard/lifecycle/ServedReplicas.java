@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,12 +47,16 @@ final class ServedReplicas {
     /** The group that was attached last for each shard. */
     private final Map<ShardId, UUID> groupOf = new ConcurrentHashMap<>();
 
+    /** The keys of {@link #served} by engine, and those of groups that failed to open. */
+    private final Map<String, Set<UUID>> byEngine = new ConcurrentHashMap<>();
+
     ServedReplicas(PeerId self, AdmittedGroups groups) {
         this.self = self;
         this.groups = groups;
     }
 
     void attach(UUID group, Served replica) {
+        groupsOf(replica.shard().descriptor().consensus().engine()).add(group);
         served.put(group, replica);
         groupOf.put(replica.shard().descriptor().shard(), group);
     }
@@ -69,6 +75,23 @@ final class ServedReplicas {
     /** Returns the replica of a group with a leader. */
     Optional<Served> find(UUID group) {
         return Optional.ofNullable(served.get(group));
+    }
+
+    /** The same by descriptor. It mostly avoids the group id, which takes an MD5 hash to compute. */
+    Optional<Served> find(ShardDescriptor shard) {
+        return Optional.ofNullable(groupOf.get(shard.shard()))
+                .flatMap(this::find)
+                .filter(hosted -> hosted.shard().descriptor().equals(shard))
+                .or(() -> find(shard.groupId()));
+    }
+
+    /** Returns the replicas of one engine, without visiting the others. */
+    Stream<Served> ofEngine(String engine) {
+        return groupsOf(engine).stream().map(served::get).filter(Objects::nonNull);
+    }
+
+    private Set<UUID> groupsOf(String engine) {
+        return byEngine.computeIfAbsent(engine, absent -> ConcurrentHashMap.newKeySet());
     }
 
     Optional<ReplicaHealth> health(UUID group) {
@@ -155,6 +178,7 @@ final class ServedReplicas {
     void remove(ShardDescriptor shard) throws IOException {
         close(shard);
         served.remove(shard.groupId());
+        byEngine.values().forEach(ids -> ids.remove(shard.groupId()));
         multiMaster.remove(shard.groupId());
         groupOf.remove(shard.shard(), shard.groupId());
     }

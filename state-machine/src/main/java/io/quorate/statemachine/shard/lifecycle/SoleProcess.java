@@ -102,7 +102,7 @@ final class SoleProcess implements AddressExchange.Owner {
         Set<Peer> members = new HashSet<>();
         for (ShardDescriptor descriptor : lives.descriptors()) {
             List<Peer> configured = lives.served()
-                    .find(descriptor.groupId())
+                    .find(descriptor)
                     .map(hosted -> addresses.locate(hosted.shard().group().peers()))
                     .orElse(List.of());
             members.addAll(configured.isEmpty() ? addresses.locate(descriptor.peers()) : configured);

@@ -50,6 +50,9 @@ public final class ShardSlots {
     }
 
     public List<SlotStatus> all() {
+        if (state.facts().slots().isEmpty()) {
+            return List.of();
+        }
         long applied = state.appliedLsn().value();
         return state.facts().slots().stream()
                 .map(slot -> new SlotStatus(
