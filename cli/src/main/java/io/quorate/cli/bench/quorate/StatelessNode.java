@@ -1,5 +1,6 @@
 package io.quorate.cli.bench.quorate;
 
+
 import io.quorate.cli.logging.LogSetup;
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.NodeDaemon;
@@ -8,6 +9,7 @@ import io.quorate.cli.process.ParentWatch;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
@@ -16,7 +18,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A node whose only application does nothing, for measuring replication alone. */
+
+/** A node with an application that does nothing, for measuring replication alone. */
 public final class StatelessNode {
     static final String APPLICATION = "none";
 
@@ -27,7 +30,7 @@ public final class StatelessNode {
         LogSetup.tellOfStates();
         ParentWatch.haltWhenParentGone();
         Path file = Path.of(args[List.of(args).indexOf("--config") + 1]);
-        NodeDaemon.start(ConfigFile.read(file), ApplicationCatalog.of(List.of(Discard::new)));
+        NodeDaemon.start(ConfigFile.read(file), ApplicationCatalog.of(List.of(KvApplication::new, Discard::new)));
         Thread.currentThread().join();
     }
 
