@@ -1,6 +1,5 @@
 package io.quorate.cli.bench.quorate;
 
-
 import io.quorate.cli.logging.LogSetup;
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.NodeDaemon;
@@ -17,7 +16,6 @@ import io.quorate.wal.log.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-
 
 /** A node with an application that does nothing, for measuring replication alone. */
 public final class StatelessNode {
