@@ -306,9 +306,9 @@ final class MemberChanges {
     Peer introduce(String address, long deadline) {
         ClusterId cluster = ClusterId.parse(calls.cluster());
         ObjectNode join = ClusterCalls.none().put("cluster", cluster.toString());
-        long soon = Math.min(deadline, System.nanoTime() + JOIN.toNanos());
-        JsonNode hello =
-                calls.eventually(soon, "node at " + address, () -> calls.call(address, "cluster.join", join, STEP));
+        long reachBy = System.nanoTime() + JOIN.toNanos();
+        JsonNode hello = Attempts.eventuallyIfReached(
+                reachBy, deadline, "node at " + address, () -> calls.call(address, "cluster.join", join, STEP));
         Peer peer = new Peer(
                 PeerId.parse(hello.path("peer").asText()), hello.path("address").asText(), Role.VOTER);
         calls.eventually(deadline, "node at " + address, () -> {

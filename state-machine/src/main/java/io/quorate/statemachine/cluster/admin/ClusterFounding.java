@@ -66,8 +66,10 @@ public final class ClusterFounding {
         ClusterId cluster = idOf(founders);
         checkClusters(nodes, cluster, founders);
         calls.binding().bind(cluster);
+        ObjectNode join = ClusterCalls.none().put("cluster", cluster.toString());
         for (String seed : seeds) {
-            calls.call(seed, "cluster.join", ClusterCalls.none().put("cluster", cluster.toString()), ClusterCalls.STEP);
+            calls.eventually(
+                    deadline, "node at " + seed, () -> calls.call(seed, "cluster.join", join, ClusterCalls.STEP));
         }
         ShardDescriptor metadata =
                 new ShardDescriptor(cluster, MetadataShard.ID, Generation.FIRST, MetadataShard.APPLICATION, founders);

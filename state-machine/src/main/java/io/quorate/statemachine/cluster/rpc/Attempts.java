@@ -6,6 +6,7 @@ import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -54,6 +55,21 @@ public final class Attempts {
                 pause(began, what);
             }
         }
+    }
+
+    /** Retries a call to one node until the deadline, but only until {@code reachBy} if no attempt has reached that node. */
+    public static JsonNode eventuallyIfReached(long reachBy, long deadline, String what, Supplier<JsonNode> attempt) {
+        AtomicLong until = new AtomicLong(Math.min(reachBy, deadline));
+        return eventually(until::get, what, () -> {
+            try {
+                return attempt.get();
+            } catch (AdminException e) {
+                if (!e.error().equals(AdminClient.UNREACHABLE)) {
+                    until.set(deadline);
+                }
+                throw e;
+            }
+        });
     }
 
     /** Looks again until things are as wanted, or the deadline has come: the last look. */
