@@ -73,19 +73,20 @@ public final class PatchedBuild extends ClassLoader {
             throws IOException, ReflectiveOperationException {
         List<Class<?>> copied = new ArrayList<>(cores);
         copied.add(model);
-        compile(patches, copied, Files.createDirectories(directory));
+        compile(patches, List.of("-cp", classPath(copied)), Files.createDirectories(directory));
         Class<?> copy = new PatchedBuild(copied, directory).loadClass(model.getName());
         return (Consumer<Simulator>) copy.getConstructor().newInstance();
     }
 
-    private static void compile(List<Patch> patches, List<Class<?>> copied, Path directory) throws IOException {
+    static void compile(List<Patch> patches, List<String> options, Path directory) throws IOException {
         Map<Path, String> sources = new TreeMap<>();
         for (Patch patch : patches) {
             sources.putIfAbsent(patch.source(), Files.readString(patch.source()));
             sources.put(patch.source(), patch.applyTo(sources.get(patch.source())));
         }
-        List<String> arguments = new ArrayList<>(
-                List.of("-proc:none", "-encoding", "UTF-8", "-d", directory.toString(), "-cp", classPath(copied)));
+        List<String> arguments =
+                new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "-d", directory.toString()));
+        arguments.addAll(options);
         for (Map.Entry<Path, String> source : sources.entrySet()) {
             arguments.add(Files.writeString(directory.resolve(source.getKey().getFileName()), source.getValue())
                     .toString());
