@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 /** The BOM has no parent, so Maven does not keep it in step with the project. */
 class BomTest {
     @Test
-    void itListsEveryModule() throws IOException {
+    void itListsEveryModuleOutsideTheProfiles() throws IOException {
         assertThat(find("bom/pom.xml", "<artifactId>quorate-(.*?)<"))
                 .isNotEmpty()
-                .containsExactlyInAnyOrderElementsOf(find("pom.xml", "<module>(.*?)<"));
+                .containsExactlyInAnyOrderElementsOf(find("pom.xml", "(?m)^    <module>(.*?)<"));
     }
 
     @Test
