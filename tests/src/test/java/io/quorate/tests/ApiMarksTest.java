@@ -144,7 +144,8 @@ class ApiMarksTest {
         String name = type.getBaseComponentType().getPackageName();
         return name.startsWith("io.quorate.")
                 ? isStable(type.getBaseComponentType())
-                : Stream.of("java.", "javax.security.", "com.codahale.metrics").anyMatch(name::startsWith) || name.isEmpty();
+                : Stream.of("java.", "javax.security.", "com.codahale.metrics").anyMatch(name::startsWith)
+                        || name.isEmpty();
     }
 
     private static Stream<JavaClass> exposed(JavaClass type) {

@@ -4,6 +4,7 @@ import io.quorate.cli.command.Main;
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.NodeDaemon;
 import io.quorate.cli.process.FreePorts;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
@@ -12,6 +13,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,6 +24,9 @@ import java.util.stream.Stream;
  */
 public final class Rehearsal {
     private static final int NODES = 3;
+
+    /** On a busy machine a command may meet an election. Each command here is safe to repeat. */
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
 
     private final Path directory;
     /** Where nodes listen, then where their pages are. */
@@ -93,8 +98,13 @@ public final class Rehearsal {
         List<String> words = new ArrayList<>(List.of(command));
         words.addAll(List.of("--server", String.join(",", addresses.subList(0, NODES))));
         StringWriter err = new StringWriter();
-        int status = Main.commandLine(new PrintWriter(new StringWriter()), new PrintWriter(err))
-                .execute(words.toArray(String[]::new));
+        long deadline = System.nanoTime() + RETRY_TIMEOUT.toNanos();
+        int status = Attempts.settled(
+                deadline,
+                command[0],
+                () -> Main.commandLine(new PrintWriter(new StringWriter()), new PrintWriter(err))
+                        .execute(words.toArray(String[]::new)),
+                exit -> exit == 0);
         if (status != 0) {
             throw new IllegalStateException(words + " ended with status " + status + ": " + err);
         }
