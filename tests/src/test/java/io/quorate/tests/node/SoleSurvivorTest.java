@@ -176,6 +176,10 @@ class SoleSurvivorTest {
                     cluster.admin.leader(ShardId.METADATA);
                     MetadataShard metadata = new MetadataShard(
                             cluster.host("n1").find(ShardId.METADATA).orElseThrow());
+                    Awaitility.await()
+                            .atMost(Nodes.PATIENCE)
+                            .until(() -> catchThrowable(metadata::groups), failure -> !String.valueOf(failure)
+                                    .contains("try again"));
                     assertThatThrownBy(metadata::groups)
                             .as("no sweep of chunks yet")
                             .hasMessageContaining("may lack shards");

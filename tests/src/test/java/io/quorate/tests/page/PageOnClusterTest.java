@@ -17,7 +17,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +40,8 @@ class PageOnClusterTest {
         try (Browser browser = new Browser();
                 NodeProcesses nodes =
                         new NodeProcesses(ProcessCluster.open(directory, false), 3, JVM, "", this::withHttp);
-                ClusterAdmin admin = ClusterAdmin.of(nodes.addresses(3).toArray(String[]::new))) {
+                ClusterAdmin admin =
+                        new ClusterAdmin(nodes.addresses(3), Optional.empty(), Duration.ofMinutes(2), line -> {})) {
             nodes.launchAll(3);
             Browser.eventually(() -> {
                 browser.open(port);
