@@ -10,9 +10,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,7 +129,10 @@ class HaGuideTest {
             shell.run(replace.get(0));
             List<CommandRun> runs = shell.run(replace.get(1));
             assertThat(runs.get(0).out()).contains("n3 ", "does not answer; member of audit, meta, orders");
-            assertThat(last(runs)).contains("n1", "n2", "n4").doesNotContain("n3");
+            assertThat(last(runs)).contains("3 of 3 nodes up", "n1", "n2", "n4");
+            // The health monitors learn of the removal at their next poll.
+            Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(shell.quorate("status"))
+                    .doesNotContain("n3"));
 
             List<String> drain = GUIDE.blocks("### Drain a node", "sh");
             shell.run(drain.get(0));
