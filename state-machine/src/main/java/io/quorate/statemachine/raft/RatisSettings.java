@@ -197,6 +197,7 @@ public record RatisSettings(
         p.set("raft.server.log.appender.buffer.byte-limit", appenderBytes + "");
         p.set("raft.server.log.appender.wait-time.min", "0ms");
         p.set("raft.server.log.appender.install.snapshot.enabled", "true");
+        p.set("raft.server.log.appender.snapshot.chunk.size.max", "4MB");
         p.set("raft.server.log.purge.upto.snapshot.index", "true");
         p.set("raft.server.log.purge.gap", "1");
         p.set("raft.server.log.corruption.policy", "EXCEPTION");

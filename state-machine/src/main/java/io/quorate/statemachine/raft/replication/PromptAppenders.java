@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -244,7 +245,11 @@ public final class PromptAppenders implements RpcType {
                     ? List.of(newInstallSnapshotNotificationRequest(snapshot.getTermIndex()).toBuilder()
                             .setSnapshotChunk(Witnesses.sent(requestId, snapshot.getTermIndex()))
                             .build())
-                    : transfers.watch(super.newInstallSnapshotRequests(requestId, snapshot));
+                    : transfers.watch(() -> new ChunkBuffers(
+                            super.newInstallSnapshotRequests(requestId, snapshot)
+                                    .iterator(),
+                            GrpcConfigKeys.Server.installSnapshotRequestElementLimit(
+                                    getServer().getRaftServer().getProperties())));
         }
 
         /** Null for none, as in Ratis. See {@link UnreadableLog}. */

@@ -1,0 +1,37 @@
+package io.quorate.statemachine.raft.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+
+class ChunkBuffersTest {
+    private static final int UNANSWERED = 2;
+
+    @Test
+    void onlyAnsweredRequestsAreOverwritten() {
+        List<InstallSnapshotRequestProto> read = Stream.of("aa", "bb", "cc", "dd", "e", "fff", "")
+                .map(ChunkBuffersTest::request)
+                .toList();
+        List<InstallSnapshotRequestProto> sent = new ArrayList<>();
+
+        new ChunkBuffers(read.iterator(), UNANSWERED).forEachRemaining(next -> {
+            int oldest = Math.max(0, sent.size() - UNANSWERED);
+            sent.add(next);
+            assertThat(sent.subList(oldest, sent.size())).isEqualTo(read.subList(oldest, sent.size()));
+        });
+
+        assertThat(sent).hasSameSizeAs(read);
+        assertThat(sent.get(0)).as("a request whose buffer was reused").isEqualTo(request("dd"));
+    }
+
+    private static InstallSnapshotRequestProto request(String data) {
+        InstallSnapshotRequestProto.Builder request = InstallSnapshotRequestProto.newBuilder();
+        request.getSnapshotChunkBuilder().addFileChunksBuilder().setData(ByteString.copyFromUtf8(data));
+        return request.build();
+    }
+}
