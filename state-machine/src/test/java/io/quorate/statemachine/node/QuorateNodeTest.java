@@ -12,6 +12,7 @@ import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.topology.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -118,9 +119,12 @@ class QuorateNodeTest {
                 mayOpen.countDown();
             }
             closing.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            try (ServerSocket again = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
-                assertThat(again.isBound()).as("nothing listens any more").isTrue();
-            }
+            // An outgoing connection may hold this ephemeral port for a moment.
+            await().atMost(PATIENCE).ignoreException(BindException.class).untilAsserted(() -> {
+                try (ServerSocket again = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
+                    assertThat(again.isBound()).as("nothing listens any more").isTrue();
+                }
+            });
         }
     }
 }
