@@ -43,7 +43,7 @@ public final class CompareConditions {
             conditions.add("SOFAJRaft "
                     + PeerServers.jraftVersion(Path.of(plan.peers())).orElseThrow()
                     + ": default settings, except that it syncs votes and takes a snapshot every minute (Quorate also takes one by log size). It has"
-                    + " no client protocol, so it stands behind a pipelined TCP front. Its state machine uses the RocksDB release that SOFAJRaft"
+                    + " no client protocol, so clients use a pipelined TCP front end. Its state machine uses the RocksDB release that SOFAJRaft"
                     + " depends on, with Quorate's tuning, batched writes and no WAL. JVM options: "
                     + String.join(" ", plan.jvmArgs())
                     + ", without an application class archive.");
