@@ -221,7 +221,10 @@ class StateStoreCheckTest {
 
     @Test
     void catchesASnapshotThatDoesNotStandStill() {
-        assertThat(caught(SnapshotThatMoves::new).finding()).isEqualTo(Finding.POSITION_NOT_WITH_DATA);
+        CheckFailedError error = caught(SnapshotThatMoves::new);
+        // The finding depends on whether a concurrent write lands before or after the check's full scan.
+        assertThat(error.finding()).isIn(Finding.POSITION_NOT_WITH_DATA, Finding.STORE_CONTRACT);
+        assertThat(error).hasMessageFindingMatch("a snapshot (taken during writes|that others wrote)");
     }
 
     /** Goes on from its live files where they are newer than the checkpoint. */
