@@ -4,6 +4,7 @@ import io.quorate.statemachine.store.Position;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,7 +42,10 @@ final class StoreDatabase implements AutoCloseable {
     /** Opens a live directory for reading and writing; RocksDB's own messages go there, too. */
     static StoreDatabase open(SharedMemory shared, Path directory, boolean toLoad)
             throws IOException, RocksDBException {
-        boolean direct = DirectIo.isSupported(directory.resolve(LiveDirectory.MARKER));
+        // The marker cannot be the probe: closing it would release the directory's lock.
+        Path probe = Files.createTempFile(directory, "probe", null);
+        boolean direct = DirectIo.isSupported(probe);
+        Files.delete(probe);
         Options options = toLoad ? shared.optionsToLoad(direct) : shared.options(direct);
         try {
             return new StoreDatabase(options, RocksDB.open(options, directory.toString()));

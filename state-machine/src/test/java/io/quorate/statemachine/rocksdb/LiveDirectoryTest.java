@@ -2,6 +2,7 @@ package io.quorate.statemachine.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
@@ -100,6 +101,22 @@ class LiveDirectoryTest {
             assertThat(store.view(Keyspace.USER).get(States.key(0))).contains(Bytes.EMPTY);
         }
         factory.open(live, Optional.empty()).close();
+    }
+
+    @Test
+    void otherProcessesSeeTheLockOfAnOpenStore() throws IOException {
+        Path locks = Path.of("/proc/locks");
+        try (StateStore store = factory.open(live, Optional.empty())) {
+            assumeTrue(
+                    Files.isReadable(locks) && Files.readString(locks).contains(inodeOf("LOCK")),
+                    "the kernel does not list locks");
+            assertThat(Files.readString(locks)).contains(inodeOf(LiveDirectory.MARKER));
+            assertThat(store.position()).isEqualTo(Position.START);
+        }
+    }
+
+    private String inodeOf(String file) throws IOException {
+        return ":" + Files.getAttribute(live.resolve(file), "unix:ino") + " ";
     }
 
     @Test
