@@ -1,6 +1,7 @@
 package io.quorate.statemachine.host;
 
 import com.codahale.metrics.MetricRegistry;
+import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -28,7 +29,11 @@ public interface HostedShard extends ReplicatedLog {
     @Override
     default CompletableFuture<AppendOutcome> append(LogRecord record, WriteConcern concern, Duration timeout) {
         CompletableFuture<AppendOutcome> future = new CompletableFuture<>();
-        appendAll(List.of(record), concern, timeout, (position, outcome) -> future.complete(outcome));
+        appendAll(
+                List.of(record),
+                concern,
+                timeout,
+                (position, outcome) -> DeferredWakeups.outside(() -> future.complete(outcome)));
         return future;
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.wire.ClientRequest;
 import io.quorate.statemachine.wire.RequestCodec;
 import io.quorate.statemachine.wire.ResponseCodec;
@@ -116,7 +117,7 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
     /** Called by any thread, once for each request. */
     private void answer(Answer answer) {
         if (!closed && queue.add(answer)) {
-            wakeWriter();
+            DeferredWakeups.wake(this::wakeWriter);
         }
     }
 

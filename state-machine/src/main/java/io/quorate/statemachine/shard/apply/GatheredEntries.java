@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.apply;
 
+import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.shard.batch.PendingBatch;
 import io.quorate.statemachine.store.Position;
 import io.quorate.wal.engine.ChosenEntry;
@@ -157,6 +158,10 @@ final class GatheredEntries {
         state.publish(bytes);
         bytes = 0;
         listener.applied(nanoTime.getAsLong() - beganNanos);
+        DeferredWakeups.during(() -> answerUpTo(at));
+    }
+
+    private void answerUpTo(Position at) {
         while (!unanswered.isEmpty() && unanswered.peek().index() <= at.index()) {
             Applied next = unanswered.poll();
             next.pending().ifPresent(batch -> {
