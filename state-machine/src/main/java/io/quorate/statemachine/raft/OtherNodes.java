@@ -62,7 +62,9 @@ final class OtherNodes implements NodeWatch {
         this.shards = shards;
         this.executors = executors;
         this.heartbeats = new SharedHeartbeats(config.cluster(), config.raft().electionTimeoutMin(), calls::heartbeat);
-        this.links = new PeerLinks(this::addresses, calls::stays, calls::renew, this::reachedAgain);
+        this.links = new PeerLinks(this::addresses, calls::stays, calls::renew, address -> executors
+                .scheduler()
+                .execute(() -> safely(() -> reachedAgain(address))));
     }
 
     /** As {@link PromptAppenders#share}. */

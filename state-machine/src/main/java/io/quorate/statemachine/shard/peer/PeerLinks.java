@@ -38,7 +38,7 @@ public final class PeerLinks {
      * @param addresses of the nodes that matter now
      * @param ask asks a node; ends within a period, failed if there was no answer
      * @param silent told each time that a node did not answer: it is to be asked over another connection next
-     * @param back told when a node answers that did not twice in a row or more
+     * @param back told when a node answers that did not twice in a row or more, on the thread of the answer; must not block
      */
     public PeerLinks(
             Supplier<? extends Collection<String>> addresses,
@@ -61,7 +61,11 @@ public final class PeerLinks {
                 links.put(address, new Link(ask.apply(address), 0));
             } else if (link.asked.isDone()) {
                 int unanswered = note(address, link);
-                links.put(address, new Link(ask.apply(address), unanswered));
+                CompletableFuture<?> asked = ask.apply(address);
+                links.put(address, new Link(asked, unanswered));
+                if (unanswered >= LOST_AFTER) {
+                    asked.thenRun(() -> back.accept(address));
+                }
             }
         }
     }
@@ -71,9 +75,6 @@ public final class PeerLinks {
         if (link.asked.isCompletedExceptionally()) {
             silent.accept(address);
             return link.unanswered + 1;
-        }
-        if (link.unanswered >= LOST_AFTER) {
-            back.accept(address);
         }
         return 0;
     }

@@ -58,6 +58,13 @@ class PeerLinksTest {
     }
 
     @Test
+    void aNodeIsBackAsSoonAsItAnswers() {
+        look(false, false);
+        asked.get(2).complete(null);
+        assertThat(back).containsExactly(A);
+    }
+
+    @Test
     void thereIsOneQuestionAtATime() {
         links.look();
         links.look();
