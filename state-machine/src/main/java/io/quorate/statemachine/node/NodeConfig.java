@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * @param stores the storage engine
  * @param applications what shards may ask for by name; must contain {@code kv} for the metadata shard
  * @param raft settings of Raft
- * @param checkpointInterval a shard that changed is checkpointed at least this often
+ * @param checkpointInterval a shard that changed is checkpointed at least this often; among hundreds of shards, small changes wait longer
  * @param checkpointBytes and after this many bytes of entries
  * @param diskReserveBytes appends are refused when less is free
  * @param tls of all connections

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param stores the storage engine
  * @param applications what shards may ask for by name
  * @param raft settings of Raft
- * @param checkpointInterval a shard that changed is checkpointed at least this often
+ * @param checkpointInterval a shard that changed is checkpointed at least this often; among hundreds of shards, small changes wait longer
  * @param checkpointBytes and after this many bytes of entries: bounds the log and the time of a restart
  * @param diskReserveBytes appends are refused when less is free
  * @param tls of all connections; empty is for loopback and trusted networks only

@@ -263,7 +263,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     private void tick() {
         long now = System.nanoTime();
-        if (now - tickedAtNanos < lives.served().all().size() * TICK_NANOS_PER_SHARD) {
+        int shards = lives.served().all().size();
+        if (now - tickedAtNanos < shards * TICK_NANOS_PER_SHARD) {
             return;
         }
         tickedAtNanos = now;
@@ -273,7 +274,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
             if (hosted.shard().ranOutOfSpace()) {
                 lives.wantReopened(hosted.shard().descriptor().groupId());
             }
-            if (hosted.checkpoints().isDue(hosted.shard().bytesSinceCheckpoint(), now)) {
+            if (hosted.checkpoints().isDue(hosted.shard().bytesSinceCheckpoint(), now, shards)) {
                 checkpoint(hosted.shard(), hosted.checkpoints());
             }
         }
