@@ -1,5 +1,6 @@
 package io.quorate.topology;
 
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
@@ -28,6 +29,6 @@ public record Incarnation(long value) {
 
     @Override
     public String toString() {
-        return String.format("%016x", value);
+        return HexFormat.of().toHexDigits(value);
     }
 }

@@ -31,6 +31,17 @@ public record Peer(PeerId id, String address, Role role) {
         throw new IllegalArgumentException("address '" + address + "' is not host:port with a port of 1 to 65535");
     }
 
+    // The generated equals and hashCode are slow without the optimizing compiler.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Peer that && id.equals(that.id) && role == that.role && address.equals(that.address);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * id.hashCode() + address.hashCode();
+    }
+
     /** The same peer in another role. */
     public Peer withRole(Role newRole) {
         return new Peer(id, address, newRole);

@@ -29,6 +29,19 @@ public record PeerId(NodeId node, Incarnation incarnation) implements Comparable
         return byNode != 0 ? byNode : Long.compareUnsigned(incarnation.value(), other.incarnation.value());
     }
 
+    // The generated equals and hashCode are slow without the optimizing compiler.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof PeerId that
+                && incarnation.value() == that.incarnation.value()
+                && node.equals(that.node);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * node.hashCode() + Long.hashCode(incarnation.value());
+    }
+
     @Override
     public String toString() {
         return node + "." + incarnation;

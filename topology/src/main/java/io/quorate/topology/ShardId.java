@@ -18,6 +18,17 @@ public record ShardId(String value) implements Comparable<ShardId> {
         return value.compareTo(other.value);
     }
 
+    // The generated equals and hashCode are slow without the optimizing compiler.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ShardId that && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
+    }
+
     @Override
     public String toString() {
         return value;

@@ -68,6 +68,9 @@ public final class Rehearsal {
             quorate("shards", "create", "r", "--nodes", "n1,n2,n3");
             quorate("kv", "put", "r", "key", "value");
             quorate("kv", "get", "r", "key");
+            quorate("shards", "create", "p", "--nodes", "n1,n2,n3", "--consensus", "paxos");
+            quorate("kv", "put", "p", "key", "value");
+            quorate("leader", "transfer", "p", "n3");
             quorate("status");
             quorate("leader", "transfer", "r", "n2");
             quorate("leader", "transfer", "r", "n3");

@@ -35,6 +35,17 @@ public record Ballot(long configuration, long round, int seat) implements Compar
         return round != other.round ? Long.compare(round, other.round) : Integer.compare(seat, other.seat);
     }
 
+    // The generated equals and hashCode are slow without the optimizing compiler.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Ballot that && compareTo(that) == 0;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * (31 * Long.hashCode(configuration) + Long.hashCode(round)) + seat;
+    }
+
     @Override
     public String toString() {
         return configuration + "." + round + "." + seat;

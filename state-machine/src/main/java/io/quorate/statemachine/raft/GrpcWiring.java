@@ -37,6 +37,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 public final class GrpcWiring {
     private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
+    /** Without a fixed window, gRPC keeps measuring the connection with pings. */
+    private static final int FLOW_CONTROL_BYTES = 4 << 20;
+
     /**
      * gRPC cancels a call once the call ends during which it was made. What a node asks of others is shared by many who wait
      * ({@link io.quorate.statemachine.concurrent.SharedRounds}), or continues after an answer: it must outlive that call.
@@ -126,6 +129,7 @@ public final class GrpcWiring {
         NettyChannelBuilder builder = NodeAddress.parse(address)
                 .channel()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                .flowControlWindow(FLOW_CONTROL_BYTES)
                 .intercept(DETACHED);
         TokenHeader.attach(builder, token, tls.isPresent());
         if (tls.isEmpty()) {

@@ -57,7 +57,9 @@ final class DirectIo {
 
     /** CRC32C of a whole file that nobody changes. */
     static int crc32c(Path file) throws IOException {
-        return crc32c(file, isSupported(file) ? Files.getFileStore(file).getBlockSize() : 0);
+        // Finding the block size reads the table of mounts, which costs more than reading a small file.
+        boolean direct = Files.size(file) > STEP_BYTES && isSupported(file);
+        return crc32c(file, direct ? Files.getFileStore(file).getBlockSize() : 0);
     }
 
     /** @param block that direct reads are to be aligned to; where it is none, the page cache is used */

@@ -162,6 +162,7 @@ final class SharedMemory implements AutoCloseable {
                 .setSkipStatsUpdateOnDbOpen(true)
                 .setSkipCheckingSstFileSizesOnDbOpen(true)
                 .setMaxOpenFiles(OPEN_TABLES)
+                .setMaxFileOpeningThreads(1) // The default starts 15 threads for each opening and each checkpoint.
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)

@@ -52,6 +52,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -369,12 +370,12 @@ public final class NodeOperations implements AdminHandler {
         }
         boolean all = !arguments.has("shard");
         List<String> wanted = List.of(arguments.path("shard").asText(), MetadataShard.ID.value());
-        Set<String> others = new TreeSet<>();
+        Set<Peer> others = new HashSet<>();
         for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
-            ShardDescriptor descriptor = located(shard.descriptor());
+            ShardDescriptor descriptor = shard.descriptor();
             if (all || wanted.contains(descriptor.shard().value())) {
-                ObjectNode replica =
-                        DescriptorJson.write(descriptor, shard.status()).put(ExpectedMembers.SUPPORTED, true);
+                ObjectNode replica = DescriptorJson.write(located(descriptor), shard.status())
+                        .put(ExpectedMembers.SUPPORTED, true);
                 shard.objects()
                         .tiering()
                         .ifPresent(policy -> replica.put(
@@ -384,12 +385,19 @@ public final class NodeOperations implements AdminHandler {
                 }
                 answer.withArray("/shards").add(replica);
             }
-            descriptor.peers().forEach(peer -> others.add(peer.address()));
+            others.addAll(descriptor.peers());
         }
         if (all) {
             statusFields.forEach((field, value) -> answer.set(field, value.get()));
         } else {
-            others.forEach(answer.putArray("others")::add);
+            others.stream()
+                    .map(peer -> node.host()
+                            .map(host -> host.addresses().locate(peer))
+                            .orElse(peer)
+                            .address())
+                    .distinct()
+                    .sorted()
+                    .forEach(answer.putArray("others")::add);
         }
         return answer;
     }
