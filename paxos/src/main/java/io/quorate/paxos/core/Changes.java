@@ -159,6 +159,7 @@ final class Changes {
     }
 
     private void continueAsLeader() {
+        request.leadership.replication.hurry();
         if (request.isTransfer && isTargetLost()) {
             Fate fate = request.stage == Stage.HANDED_OVER ? Fate.INDETERMINATE : Fate.PASSING;
             fail(fate, request.subject + " cannot be reached, so it did not take over");

@@ -29,6 +29,10 @@ final class Follower {
     long mostDurable = -1;
 
     long advancedAt;
+    /** The position of its last advance among those of all followers. */
+    long advanceOrder;
+
+    long entriesSentAt = Long.MIN_VALUE;
     long sentAt = Long.MIN_VALUE;
     long sentCommitted = -1;
     long rewoundTo = -1;
@@ -39,6 +43,11 @@ final class Follower {
         this.id = id;
         this.seat = seat;
         this.next = next;
+    }
+
+    /** This order is strict, so no two followers leave a commit to each other. */
+    boolean isAheadOf(Follower other) {
+        return durable != other.durable ? durable > other.durable : advanceOrder < other.advanceOrder;
     }
 
     boolean votes() {

@@ -246,6 +246,7 @@ final class Leadership {
 
     /** Asks a follower to campaign at once. */
     void handOver(PeerId successor) {
+        replication.hurry();
         replication.announceCommit();
         context.send(successor, new Message.TakeOver(ballot, committed));
     }

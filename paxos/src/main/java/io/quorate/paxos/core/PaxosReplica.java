@@ -162,10 +162,11 @@ public final class PaxosReplica {
         settle();
     }
 
-    /** Tells the followers at once what is committed, instead of with the next proposal or tick. */
+    /** Sends the followers their entries and the last commit at once, instead of with the next proposal or tick. */
     public void hurry(long now) {
         context.now = now;
         if (roles.leadership() != null) {
+            roles.leadership().replication.hurry();
             roles.leadership().replication.announceCommit();
         }
     }

@@ -12,6 +12,7 @@ import io.quorate.topology.parity.StripeCodec;
  * @param messageBytes bounds the {@linkplain Entry#weight weight} of the entries in a message or a load, unless there is only one
  * @param dataShares K, the number of shares that restore a coded payload; 0 turns coding off
  * @param codingThresholdBytes shorter payloads are never coded
+ * @param sendDelayMillis for how long after its last entries a follower outside the fastest majority gets none, except at a tick
  */
 public record PaxosSettings(
         long electionTimeoutMillis,
@@ -20,7 +21,8 @@ public record PaxosSettings(
         int windowBytes,
         int messageBytes,
         int dataShares,
-        int codingThresholdBytes) {
+        int codingThresholdBytes,
+        long sendDelayMillis) {
     public PaxosSettings {
         atLeast("electionTimeoutMillis", electionTimeoutMillis, 10);
         atLeast("stallTimeoutMillis", stallTimeoutMillis, electionTimeoutMillis);
@@ -28,15 +30,16 @@ public record PaxosSettings(
         atLeast("windowBytes", windowBytes, 1);
         atLeast("messageBytes", messageBytes, 1);
         atLeast("codingThresholdBytes", codingThresholdBytes, 1);
+        atLeast("sendDelayMillis", sendDelayMillis, 0);
         if (dataShares != 0) {
             atLeast("dataShares", dataShares, 2);
         }
     }
 
-    /** Returns the defaults for an election timeout, without coding. */
+    /** Returns the defaults for an election timeout, without coding or delayed sending. */
     public static PaxosSettings of(long electionTimeoutMillis) {
         long stall = Math.max(5_000, 10 * electionTimeoutMillis);
-        return new PaxosSettings(electionTimeoutMillis, stall, 256, 32 << 20, 1 << 20, 0, 64 << 10);
+        return new PaxosSettings(electionTimeoutMillis, stall, 256, 32 << 20, 1 << 20, 0, 64 << 10, 0);
     }
 
     /** Returns these settings with coding. */
@@ -48,7 +51,8 @@ public record PaxosSettings(
                 windowBytes,
                 messageBytes,
                 shares,
-                thresholdBytes);
+                thresholdBytes,
+                sendDelayMillis);
     }
 
     /** Returns true if a group with this many voters codes its large payloads. Otherwise it uses full copies. */

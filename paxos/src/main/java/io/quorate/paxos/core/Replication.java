@@ -13,6 +13,8 @@ final class Replication {
     private final Ballot ballot;
     private final long start;
     private final List<Follower> followers = new ArrayList<>();
+    private final DelayedSending delayed;
+    private long advances;
     private long last;
     private long endOffset;
 
@@ -23,6 +25,7 @@ final class Replication {
         last = log.committed();
         start = last + 1;
         MemberSet configuration = log.configuration();
+        delayed = new DelayedSending(context, followers, configuration.majority());
         for (Peer member : configuration.members()) {
             if (!member.id().equals(context.self)) {
                 followers.add(new Follower(member.id(), configuration.seat(member.id()), start, context.now));
@@ -100,7 +103,21 @@ final class Replication {
         }
     }
 
+    /** Sends what was delayed, and delays nothing for a moment. */
+    void hurry() {
+        delayed.suspend();
+        pushAll();
+    }
+
     private void push(Follower follower) {
+        if (follower.next <= last
+                && streamsTo(follower)
+                && !delayed.delays(follower, endOffset - offset(follower.next))) {
+            pushNow(follower);
+        }
+    }
+
+    private void pushNow(Follower follower) {
         while (streamsTo(follower) && maySend(follower)) {
             long first = follower.next;
             List<Entry> entries = new ArrayList<>(2);
@@ -114,6 +131,7 @@ final class Replication {
                 entries.add(entry);
                 follower.next++;
             }
+            follower.entriesSentAt = context.now;
             send(follower, first, entries);
         }
     }
@@ -176,6 +194,7 @@ final class Replication {
         follower.whole = Math.max(follower.whole, accepted.whole());
         if (follower.durable > follower.mostDurable) {
             follower.mostDurable = follower.durable;
+            follower.advanceOrder = ++advances;
             follower.advancedAt = context.now;
         }
         if (follower.durable + 1 >= floor()) {
@@ -218,6 +237,7 @@ final class Replication {
     /** @param pollAll true to ask even the followers that are up to date */
     void tick(boolean pollAll) {
         for (Follower follower : followers) {
+            pushNow(follower);
             boolean isNews = follower.sentCommitted < log.committed();
             long wait = isNews ? context.settings.tickMillis() : context.settings.retryMillis();
             if (context.reaches(follower.id) && (pollAll || lags(follower)) && context.elapsed(follower.sentAt, wait)) {

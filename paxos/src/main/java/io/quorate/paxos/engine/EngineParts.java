@@ -22,6 +22,13 @@ record EngineParts(
         Set<Runnable> ticking,
         Path incoming,
         HeldMemory memory) {
+    private static final int MANY_GROUPS = 16;
+
+    /** Returns true if so many groups have work that it is better done in batches than at once. */
+    boolean hasManyActiveGroups() {
+        return ticking.size() > MANY_GROUPS;
+    }
+
     PeerId self() {
         return node.self();
     }

@@ -20,6 +20,7 @@ final class EngineThreads {
     private final ScheduledThreadPoolExecutor timer;
     private final ExecutorService loops;
     private final ExecutorService downloads;
+    private final ReplicaClock replicaClock;
     private final WorkerPool apply;
     private final WorkerPool workers;
 
@@ -29,6 +30,7 @@ final class EngineThreads {
         timer = new ScheduledThreadPoolExecutor(
                 1, WorkerPool.daemons(name + "-timer"), new ThreadPoolExecutor.DiscardPolicy());
         loops = fixed(name + "-loop", Math.min(cores, MAX_LOOPS));
+        replicaClock = new ReplicaClock(this::now, loops);
         downloads = fixed(name + "-download", MAX_DOWNLOADS);
         apply = new WorkerPool(name + "-apply", cores);
         workers = new WorkerPool(name + "-worker", Math.min(cores, MAX_LOOPS));
@@ -44,6 +46,10 @@ final class EngineThreads {
     /** Returns the milliseconds since the engine started. */
     long now() {
         return (System.nanoTime() - originNanos) / 1_000_000;
+    }
+
+    ReplicaClock replicaClock() {
+        return replicaClock;
     }
 
     /** Returns the pool of the {@linkplain io.quorate.wal.engine.EventLoop event loops}, on which nothing may block. */

@@ -104,7 +104,9 @@ final class PaxosEngine implements ConsensusEngine {
 
     private void tick() {
         parts.network().tick(parts.threads().now());
-        parts.ticking().forEach(Runnable::run);
+        if (!parts.ticking().isEmpty()) {
+            parts.threads().replicaClock().tick(() -> parts.ticking().forEach(Runnable::run));
+        }
         parts.threads().resizePools();
     }
 
@@ -142,8 +144,13 @@ final class PaxosEngine implements ConsensusEngine {
     }
 
     @Override
+    public boolean opensInParallel() {
+        return true;
+    }
+
+    @Override
     public void open(ShardDescriptor shard, Start start) throws IOException {
-        PaxosSettings settings = withWindow(PaxosProvider.settings(shard, node.electionTimeout()));
+        PaxosSettings settings = fittedToNode(PaxosProvider.settings(shard, node.electionTimeout()));
         UUID id = shard.groupId();
         if (closed || groups.containsKey(id)) {
             throw new IOException("cannot open shard " + shard.shard() + ": "
@@ -176,7 +183,7 @@ final class PaxosEngine implements ConsensusEngine {
     }
 
     /** Each busy group may fill its window, so a node that is set up for many shards, with small entries, gets small windows. */
-    private PaxosSettings withWindow(PaxosSettings settings) {
+    private PaxosSettings fittedToNode(PaxosSettings settings) {
         return new PaxosSettings(
                 settings.electionTimeoutMillis(),
                 settings.stallTimeoutMillis(),
@@ -184,7 +191,14 @@ final class PaxosEngine implements ConsensusEngine {
                 (int) Math.min(settings.windowBytes(), (long) ENTRIES_PER_WINDOW * node.maxPayloadBytes()),
                 settings.messageBytes(),
                 settings.dataShares(),
-                settings.codingThresholdBytes());
+                settings.codingThresholdBytes(),
+                sendDelayMillis(settings));
+    }
+
+    /** Delayed entries may wait for the next tick, so nothing is delayed if ticks are much rarer than the node allows. */
+    private long sendDelayMillis(PaxosSettings settings) {
+        long delay = node.sendDelay().toMillis();
+        return settings.tickMillis() <= 2 * delay ? delay : 0;
     }
 
     @Override

@@ -34,6 +34,7 @@ final class PeerNetwork {
     private static final long FORGET_MILLIS = 60_000;
 
     private static final class Link {
+        private final PeerOutbox outbox;
         private volatile String address;
         /** A message has arrived since the last tick. */
         private volatile boolean spoke;
@@ -47,7 +48,8 @@ final class PeerNetwork {
 
         private long usedAt;
 
-        private Link(String address, long now) {
+        private Link(String address, long now, PeerOutbox outbox) {
+            this.outbox = outbox;
             this.address = address;
             this.usedAt = now;
         }
@@ -128,6 +130,8 @@ final class PeerNetwork {
                 replaceWatched(this, List.of());
                 subscriptions.remove(this);
                 if (led) {
+                    // A message that arrived after the news would make the followers trust their leader again.
+                    links.values().forEach(link -> link.outbox.flush());
                     liveness.groupClosed();
                 }
             });
@@ -166,7 +170,11 @@ final class PeerNetwork {
 
     private Link link(PeerId peer, String address) {
         Link link = links.get(peer);
-        return link != null ? link : links.computeIfAbsent(peer, id -> new Link(address, threads.now()));
+        return link != null ? link : links.computeIfAbsent(peer, id -> new Link(address, threads.now(), outboxTo(id)));
+    }
+
+    private PeerOutbox outboxTo(PeerId peer) {
+        return new PeerOutbox(threads.loops(), items -> send(peer, Optional.empty(), items));
     }
 
     Optional<String> addressOf(PeerId peer) {
@@ -174,8 +182,11 @@ final class PeerNetwork {
     }
 
     /** Sends a message, or loses it; the core repeats what matters. */
-    void send(PeerId to, UUID group, Message message) {
-        send(to, Optional.empty(), List.of(new Packet.Item(group, message)));
+    void send(PeerId to, UUID group, Message message, boolean mayWait) {
+        Link link = links.get(to);
+        if (link != null) {
+            link.outbox.send(new Packet.Item(group, message), mayWait);
+        }
     }
 
     private void send(PeerId to, Optional<Ping> ping, List<Packet.Item> items) {

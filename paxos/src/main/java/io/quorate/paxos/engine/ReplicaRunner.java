@@ -104,7 +104,12 @@ final class ReplicaRunner {
      */
     void start(GroupRecords opened, Recovered recovered) {
         PaxosReplica created = new PaxosReplica(
-                engine.threads().now(), engine.self(), settings, recovered, new SplittableRandom(), actions::add);
+                engine.threads().replicaClock().now(),
+                engine.self(),
+                settings,
+                recovered,
+                new SplittableRandom(),
+                actions::add);
         view = created.view();
         progress = created.progress();
         loop.post(() -> {
@@ -119,14 +124,17 @@ final class ReplicaRunner {
         changed(view);
     }
 
-    /** Runs an event, on this thread if the loop is idle. Coding takes too long for a thread that is only lent. */
+    /**
+     * Runs an event, on this thread if the loop is idle. Coding, or the events of many groups in a row, would keep a network thread from
+     * reading pings.
+     */
     void run(Event event) {
         run(event, NOTHING);
     }
 
     /** @param ifStopped runs on the loop in place of the event if the replica has stopped */
     void run(Event event, Runnable ifStopped) {
-        if (settings.dataShares() == 0) {
+        if (settings.dataShares() == 0 && !engine.hasManyActiveGroups()) {
             loop.run(() -> step(event, ifStopped));
         } else {
             post(event, ifStopped);
@@ -188,7 +196,7 @@ final class ReplicaRunner {
             return;
         }
         try {
-            long now = engine.threads().now();
+            long now = engine.threads().replicaClock().now();
             replica.setMemoryScarce(engine.memory().isScarce());
             event.run(replica, now);
             act();
@@ -225,7 +233,7 @@ final class ReplicaRunner {
 
     private void act(Action action) {
         if (action instanceof Action.Send send) {
-            engine.network().send(send.to(), group, send.message());
+            engine.network().send(send.to(), group, send.message(), engine.hasManyActiveGroups());
         } else if (action instanceof Action.Persist persist) {
             disk.append(persist.sequence(), persist.record());
         } else if (action instanceof Action.Deliver deliver) {

@@ -16,7 +16,9 @@ import io.quorate.wal.transfer.CheckpointRequest.Step;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -97,6 +99,25 @@ class PaxosEngineLimitsTest {
         // Like a node, the test tries again until the queue has room.
         await().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> node.engine.open(late, Start.JOIN));
         await().until(() -> node.replica(late).group.leader().isPresent());
+    }
+
+    @Test
+    void manyBusyGroupsEachApplyTheirOwnEntriesInOrder() throws IOException {
+        List<Peer> peers = List.of(FIRST, LinkedEngines.peer(2), LinkedEngines.peer(3));
+        Node[] members = {nodes.start(FIRST), nodes.start(peers.get(1)), nodes.start(peers.get(2))};
+        Map<ShardDescriptor, RecordingReplica> leaders = new HashMap<>();
+        for (int i = 0; i < 24; i++) {
+            ShardDescriptor shard = LinkedEngines.shard("s" + i, peers);
+            leaders.put(shard, open(shard, members));
+        }
+        List<String> suffixes = List.of("a", "b", "c", "d", "e");
+        suffixes.forEach(suffix -> leaders.forEach((shard, leader) -> leader.append(shard.shard() + suffix)));
+        for (ShardDescriptor shard : leaders.keySet()) {
+            List<String> expected =
+                    suffixes.stream().map(suffix -> shard.shard() + suffix).toList();
+            await().untilAsserted(() -> assertThat(members)
+                    .allSatisfy(node -> assertThat(node.replica(shard).texts).isEqualTo(expected)));
+        }
     }
 
     @Test

@@ -35,7 +35,7 @@ public final class ApplicationCatalog {
     }
 
     /**
-     * Returns a catalog with one more application.
+     * Returns a catalog with one more application. A node may call the supplier on several of its own threads at once.
      *
      * @throws IllegalArgumentException if its name is taken or malformed, or its versions are out of order
      */

@@ -99,6 +99,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 config.wallClock(),
                 raft.batches().toWriteLimits(),
                 raft.electionTimeoutMin(),
+                raft.sendDelay(),
                 Duration.ofMillis(raft.tickMillis()),
                 () -> new KeptLog(raft.keptEntries(), raft.keptBytes()),
                 address -> GrpcWiring.connect(address, config.tls()),

@@ -3,7 +3,7 @@ package io.quorate.statemachine.store;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Opens stores. */
+/** Opens stores. A node may open those of several shards at once, on threads of its own. */
 public interface StateStoreFactory {
     /**
      * Opens a store at the position of a checkpoint, or empty. What lies in the live directory is removed first: a restart never

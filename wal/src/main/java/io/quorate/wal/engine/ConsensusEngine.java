@@ -5,7 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.UUID;
 
-/** One engine on one node, with all its groups. The node opens and deletes one group at a time, and those calls may block. */
+/** One engine on one node, with all its groups. By default, the node opens and deletes one group at a time, and those calls may block. */
 public interface ConsensusEngine extends Closeable {
     /** How a group begins if the engine holds nothing of it. A group that the engine holds continues from what is on disk. */
     enum Start {
@@ -23,6 +23,11 @@ public interface ConsensusEngine extends Closeable {
      * is true and stays true after a power loss. If the call fails, the engine has closed the listener.
      */
     void open(ShardDescriptor shard, Start start) throws IOException;
+
+    /** Returns true if a starting node may open several of the groups that this engine holds at once. */
+    default boolean opensInParallel() {
+        return false;
+    }
 
     /**
      * Closes a group and then its listener, and keeps its data. Does nothing if the group is not open. Unlike the other

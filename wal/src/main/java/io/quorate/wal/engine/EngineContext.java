@@ -19,6 +19,11 @@ public interface EngineContext {
     /** Returns how long a leader may be silent before it is replaced. */
     Duration electionTimeout();
 
+    /** Returns how long a leader may delay entries for the followers that no commit waits for. */
+    default Duration sendDelay() {
+        return Duration.ZERO;
+    }
+
     /** Returns an upper bound for the length of a {@link Proposal#payload}. */
     int maxPayloadBytes();
 

@@ -60,6 +60,11 @@ public final class HostContext implements EngineContext {
     }
 
     @Override
+    public Duration sendDelay() {
+        return host.settings().sendDelay();
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return host.settings().limits().maxBatchBytes() + WriteLimits.SHIPPING_BYTES + EntryBatch.HEADER_BYTES;
     }

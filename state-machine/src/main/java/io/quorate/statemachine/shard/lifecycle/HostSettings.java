@@ -39,6 +39,7 @@ public record HostSettings(
         InstantSource wallClock,
         WriteLimits limits,
         Duration electionTimeout,
+        Duration sendDelay,
         Duration tick,
         Supplier<KeptLog> kept,
         Function<String, ManagedChannel> connect,

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The replicas that this node serves, with and without a leader. Any thread may look them up. {@link ShardLives} decides when they are
- * opened and closed, and does that for one at a time.
+ * opened and closed, and does that for one at a time, except at the node's start.
  */
 final class ServedReplicas {
     private static final Logger log = LoggerFactory.getLogger(ServedReplicas.class);

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.concurrent.ParallelSteps;
 import io.quorate.statemachine.shard.apply.EntryMarks;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.SkipMark;
@@ -16,6 +17,7 @@ import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ShardLives {
     private static final Logger log = LoggerFactory.getLogger(ShardLives.class);
+    private static final int OPENING_THREADS = 4;
 
     private final HostSettings config;
     private final HostDirectory directory;
@@ -122,19 +125,23 @@ final class ShardLives {
 
     /** Opens the groups that are not open yet, and resumes what a crash interrupted; once the port is open. */
     synchronized void recover() throws IOException {
+        List<ParallelSteps.Step> openings = new ArrayList<>();
         for (ShardDescriptor shard : descriptors()) {
             ShardFile file = files.get(shard.groupId());
             ConsensusEngine engine = engine(shard);
             if (!engine.holds(shard.groupId())) {
                 continue; // CREATING: its creator asks again
             }
-            if (!served.contains(shard.groupId())) {
+            if (!served.contains(shard.groupId()) && engine.opensInParallel()) {
+                openings.add(() -> served.open(file));
+            } else if (!served.contains(shard.groupId())) {
                 served.open(file);
             } else if (file.founds() && engine instanceof PortEngine port && port.isUnconfigured(shard.groupId())) {
                 // crashed before its first configuration entry: Ratis forgot the members, the vote is kept
                 reopen(file);
             }
         }
+        ParallelSteps.run(config.self().node() + "-open", OPENING_THREADS, openings);
     }
 
     /** As {@link ShardHost#reopen}. */

@@ -62,7 +62,8 @@ public final class RandomPaxosRun implements Consumer<Simulator> {
                 simulator.oneOf(1, 400, 2_000, 1 << 20),
                 simulator.oneOf(1, 300, 1 << 20),
                 voters == 3 ? simulator.oneOf(0, 2) : simulator.oneOf(0, 2, 3),
-                simulator.oneOf(1, 32));
+                simulator.oneOf(1, 32),
+                simulator.oneOf(0, 10));
         PaxosSettings common = draw.get();
         return new PaxosCluster.Layout(
                 voters, spares, simulator.chance(0.1), simulator.oneOf(0, 2, 10), mixed ? draw : () -> common);
