@@ -91,6 +91,8 @@ launch() {
     fi
     # Without these options, Java 24 and newer warn about Ratis' network library at each start.
     [ "$major" -lt 24 ] || set -- --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow "$@"
+    # glibc makes up to eight arenas per core, and each keeps the freed RocksDB memtables of its own threads.
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-4}"
     export QUORATE_HOME="${root:?}"
     # shellcheck disable=SC2086 # several options are meant to be split
     exec "$java" ${QUORATE_JAVA_OPTS:-} "$@"

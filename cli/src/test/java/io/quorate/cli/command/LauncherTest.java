@@ -160,6 +160,19 @@ class LauncherTest {
     }
 
     @Test
+    void mallocArenasAreLimitedUnlessTheUserSetsALimit() throws Exception {
+        launch("--version");
+        Path bin = Files.createDirectories(temp.resolve("jdk/bin"));
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        executable(Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$MALLOC_ARENA_MAX\"\n"));
+        environment.put("JAVA_HOME", bin.getParent().toString());
+        assertThat(launch("node").out().lines()).containsExactly("4");
+
+        environment.put("MALLOC_ARENA_MAX", "32");
+        assertThat(launch("node").out().lines()).containsExactly("32");
+    }
+
+    @Test
     void exitStatusAndArgumentsPassThroughAndALinkWorks() throws Exception {
         Path link = Files.createSymbolicLink(temp.resolve("q"), root.resolve("quorate"));
         CommandRun run = run(link, "no such command");
@@ -288,6 +301,7 @@ class LauncherTest {
                 .directory(new File("/"))
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile());
+        builder.environment().remove("MALLOC_ARENA_MAX");
         builder.environment().putAll(environment);
         Process process = builder.start();
         assertThat(process.waitFor(5, TimeUnit.MINUTES))
