@@ -13,6 +13,7 @@ import io.quorate.statemachine.raft.replication.Senders;
 import io.quorate.statemachine.raft.replication.UnreadableLog;
 import io.quorate.statemachine.raft.storage.PurgedSegments;
 import io.quorate.statemachine.raft.storage.RaftLogMerge;
+import io.quorate.statemachine.raft.storage.SnapshotRequests;
 import io.quorate.statemachine.raft.sync.MustReopenException;
 import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.raft.sync.SyncFailedException;
@@ -292,16 +293,16 @@ final class RatisGroup implements ConsensusGroup {
         segments.ifPresent(PurgedSegments::hold);
         Executor afterPurge = CompletableFuture.delayedExecutor(
                 PURGE_SECONDS, TimeUnit.SECONDS, node.executors().background());
-        SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
-                node.calls().clientId(),
-                node.server().get().getId(),
-                id,
-                node.calls().nextCallId(),
-                timeout.toMillis(),
-                1);
-        return node.server()
-                .get()
-                .snapshotManagementAsync(request)
+        RaftServer server = node.server().get();
+        return SnapshotRequests.send(
+                        timeout,
+                        millis -> server.snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+                                node.calls().clientId(),
+                                server.getId(),
+                                id,
+                                node.calls().nextCallId(),
+                                millis,
+                                1)))
                 .whenComplete((reply, failure) -> segments.ifPresent(held -> afterPurge.execute(held::free)))
                 .thenAccept(reply -> {});
     }
