@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.compat.FollowerTransactions;
 import io.quorate.statemachine.raft.compat.RatisThreads;
 import io.quorate.statemachine.raft.storage.GroupDurability;
 import io.quorate.statemachine.raft.storage.RatisCheckpoints;
@@ -79,6 +80,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.STARTING);
         try {
             RequiredSettings.check(server.getProperties());
+            FollowerTransactions.stopRetaining(server.getDivision(groupId));
             durability = new GroupDurability(sync, server, groupId, storage);
             checkpoints.init(storage);
             driver.runAs(String.valueOf(getId()));

@@ -4,6 +4,7 @@ import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
@@ -62,6 +63,12 @@ final class PrivateMember implements Requirement {
     @Override
     public Optional<String> missing() {
         return member.isPresent() ? Optional.empty() : Optional.of(description);
+    }
+
+    /** Returns whether the member exists and the target has it. */
+    boolean belongsTo(Object target) {
+        return member.filter(found -> ((Member) found).getDeclaringClass().isInstance(target))
+                .isPresent();
     }
 
     /** Reads the field. The target is ignored if the field is static. */

@@ -44,6 +44,7 @@ public final class RatisCompatibility {
                                 TransitionVotes.REQUIRED,
                                 ElectionTimeout.REQUIRED,
                                 FollowerCatchUp.REQUIRED,
+                                FollowerTransactions.REQUIRED,
                                 MembershipFailures.REQUIRED,
                                 RatisMetricTexts.REQUIRED)
                         .flatMap(List::stream));
