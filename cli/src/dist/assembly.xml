@@ -28,9 +28,10 @@
       <includes>
         <include>libexec/**</include>
         <include>THIRD-PARTY.md</include>
-        <!-- This empty file replaces the class archive when one build is unpacked over another. The JVM might not notice
+        <!-- These empty files replace the class archive when one build is unpacked over another. The JVM might not notice
              that the old one is stale, because the jars of all builds have the same modification time. -->
         <include>quorate.jsa</include>
+        <include>quorate.aot</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Finds Java and starts Quorate in it. Both ./quorate of the source tree and the scripts of the distribution source this file, after
-# they have set $root to their top directory. An "installation" is a directory with quorate.jar, lib/ and perhaps quorate.jsa.
+# they have set $root to their top directory. An "installation" is a directory with quorate.jar, lib/ and perhaps a class archive.
 
 # The JVM reads arguments and file names in the locale's character set. Cron, systemd and containers often have no locale, or name
 # one that is not installed, which "locale" warns of.
@@ -16,7 +16,7 @@ die() {
     exit "$status"
 }
 
-# Sets $java, its $home, and its $major version.
+# Sets $java, its $home, its $major version, and the $access options that it needs.
 find_java() {
     if [ -n "${JAVA_HOME:-}" ]; then
         java=$JAVA_HOME/bin/java
@@ -37,18 +37,32 @@ find_java() {
     major=${major%%[!0-9]*}
     [ -n "$major" ] || die 2 "$java does not tell its version: Java 17 or newer is needed"
     [ "$major" -ge 17 ] || die 2 "$java is Java $version: 17 or newer is needed, set JAVA_HOME to one"
+    # Without these options, Java 24 and newer warn about Ratis' network library at each start. An AOT cache must be made with them.
+    access=
+    [ "$major" -lt 24 ] || access='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
 }
 
-# Runs a small cluster from the installation $1, and writes the classes that it loads to quorate.jsa (class data sharing).
+# Runs a small cluster from the installation $1, and writes the classes that it loads to the file $archive in it: quorate.jsa (class
+# data sharing), or from Java 25 on quorate.aot (an AOT cache, which also holds profiles for the compilers).
 # After a minute, the cluster prints its threads and is killed. The file is replaced by a rename, because running nodes have it mapped.
 archive_classes() {
-    scratch=$1/rehearsal
+    installation=$1
+    scratch=$installation/rehearsal
+    if [ "$major" -ge 25 ] && [ "${QUORATE_ARCHIVE:-}" != classes ]; then
+        archive=quorate.aot
+        # Cached adapters are machine code for this processor, and a container image may run on another one.
+        set -- -XX:AOTCacheOutput="$scratch/$archive" -Xmx512m -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
+    else
+        archive=quorate.jsa
+        set -- -XX:ArchiveClassesAtExit="$scratch/$archive" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+    fi
     rm -rf "$scratch"
     mkdir "$scratch" || return
     # The user's credentials are for another cluster.
+    # shellcheck disable=SC2086 # several options are meant to be split
     env -u QUORATE_TLS_CA -u QUORATE_TLS_CERT -u QUORATE_TLS_KEY -u QUORATE_TOKEN -u QUORATE_TOKEN_FILE \
-        "$java" -XX:ArchiveClassesAtExit="$scratch/quorate.jsa" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xlog:disable \
-        -cp "$1/quorate.jar" io.quorate.cli.rehearsal.Rehearsal "$scratch/nodes" </dev/null &
+        "$java" "$@" $access -Xlog:disable \
+        -cp "$installation/quorate.jar" io.quorate.cli.rehearsal.Rehearsal "$scratch/nodes" </dev/null &
     rehearsal=$!
     (
         seconds=0
@@ -61,10 +75,20 @@ archive_classes() {
         sleep 1
         kill -9 $rehearsal
     ) &
-    wait $rehearsal && mv -f "$scratch/quorate.jsa" "$1/quorate.jsa" && status=0 || status=$?
+    wait $rehearsal && [ -s "$scratch/$archive" ] && rm -f "$installation/quorate.jsa" "$installation/quorate.aot" &&
+        mv "$scratch/$archive" "$installation/$archive" && status=0 || status=$?
     rehearsal=
     rm -rf "$scratch"
     return "$status"
+}
+
+# Succeeds if the installation $1 has an AOT cache that this JVM may be given. The JVM would refuse to start with both that cache and
+# an option of class data sharing.
+has_aot_cache() {
+    case "${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+        *-Xshare:* | *SharedArchive* | *ArchiveClasses* | *ClassList* | *-XX:AOT*) return 1 ;;
+    esac
+    [ "$major" -ge 25 ] && [ -s "$1/quorate.aot" ]
 }
 
 # Replaces this shell with the command of the installation $1. The other arguments are the user's.
@@ -85,15 +109,15 @@ launch() {
         *) set -- -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@" ;;
     esac
     # The JVM ignores a class archive that another JVM made, and would say so at each command.
-    if [ -s "$installation/quorate.jsa" ]; then
+    if has_aot_cache "$installation"; then
+        set -- -XX:AOTCache="$installation/quorate.aot" -Xlog:disable -Xlog:all=error:stderr '-Xlog:cds*=off,aot*=off:stderr' "$@"
+    elif [ -s "$installation/quorate.jsa" ]; then
         set -- -XX:SharedArchiveFile="$installation/quorate.jsa" -Xshare:auto \
             -Xlog:disable -Xlog:all=error:stderr '-Xlog:cds*=off:stderr' "$@"
     fi
-    # Without these options, Java 24 and newer warn about Ratis' network library at each start.
-    [ "$major" -lt 24 ] || set -- --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow "$@"
     # glibc makes up to eight arenas per core, and each keeps the freed RocksDB memtables of its own threads.
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-4}"
     export QUORATE_HOME="${root:?}"
     # shellcheck disable=SC2086 # several options are meant to be split
-    exec "$java" ${QUORATE_JAVA_OPTS:-} "$@"
+    exec "$java" ${QUORATE_JAVA_OPTS:-} $access "$@"
 }

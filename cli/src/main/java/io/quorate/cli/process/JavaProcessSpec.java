@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * How to start one child JVM: the java that runs this process, with this process' class path and archive of classes, if it has one.
@@ -29,6 +30,15 @@ public record JavaProcessSpec(
         List<String> launcher)
         implements ProcessSpec {
     private static final String ARCHIVE = "-XX:SharedArchiveFile=";
+    private static final String AOT_CACHE = "-XX:AOTCache=";
+
+    /** An AOT cache fits only a JVM with the same access options. */
+    private static final List<String> INHERITED = List.of(
+            ARCHIVE, AOT_CACHE, "-Xshare:", "-Xlog:", "--enable-native-access=", "--sun-misc-unsafe-memory-access=");
+
+    /** The JVM refuses to start with an AOT cache and one of these options. */
+    private static final Pattern OWN_ARCHIVE =
+            Pattern.compile("-Xshare:|SharedArchive|ArchiveClasses|ClassList|-XX:AOT");
 
     public JavaProcessSpec {
         if (name.isBlank()) {
@@ -79,7 +89,7 @@ public record JavaProcessSpec(
     public List<String> command() {
         List<String> command = new ArrayList<>(launcher);
         command.add(System.getProperty("java.home") + File.separator + "bin" + File.separator + "java");
-        command.addAll(archive(ManagementFactory.getRuntimeMXBean().getInputArguments()));
+        command.addAll(inherited(ManagementFactory.getRuntimeMXBean().getInputArguments()));
         command.addAll(jvmArgs);
         command.add("-cp");
         command.add(System.getProperty("java.class.path"));
@@ -88,14 +98,21 @@ public record JavaProcessSpec(
         return List.copyOf(command);
     }
 
+    /** Returns the parent's archive options that this process can use together with its own. */
+    List<String> inherited(List<String> parentOptions) {
+        boolean ownArchive = jvmArgs.stream().anyMatch(OWN_ARCHIVE.asPredicate());
+        return archive(parentOptions).stream()
+                .filter(option -> !(ownArchive && option.startsWith(AOT_CACHE)))
+                .toList();
+    }
+
     /** Of the options of a JVM, those by which it uses an archive of classes; none if it uses none. */
     static List<String> archive(List<String> options) {
-        if (options.stream().noneMatch(option -> option.startsWith(ARCHIVE))) {
+        if (options.stream().noneMatch(option -> option.startsWith(ARCHIVE) || option.startsWith(AOT_CACHE))) {
             return List.of();
         }
         return options.stream()
-                .filter(option ->
-                        option.startsWith(ARCHIVE) || option.startsWith("-Xshare:") || option.startsWith("-Xlog:"))
+                .filter(option -> INHERITED.stream().anyMatch(option::startsWith))
                 .toList();
     }
 }

@@ -97,7 +97,8 @@ class LauncherTest {
                     .contains("not done within a minute");
             assertThat(build.resolve("quorate.jsa")).doesNotExist();
         } else {
-            assertThat(build.resolve("quorate.jsa")).isNotEmptyFile();
+            assertThat(build.resolve(Runtime.version().feature() < 25 ? "quorate.jsa" : "quorate.aot"))
+                    .isNotEmptyFile();
         }
         assertThat(launch("--version").out()).isEqualTo(first.out());
     }
@@ -287,6 +288,40 @@ class LauncherTest {
         assertThat(run(home.resolve("bin/quorate-optimize")).err()).contains("no class archive was made");
         assertThat(home.resolve("quorate.jsa")).hasContent("classes");
         assertThat(home.resolve("rehearsal")).doesNotExist();
+    }
+
+    @Test
+    void java25GetsAnAotCacheWhereItCanStartWithOne() throws Exception {
+        Path home = temp.toRealPath().resolve("unpacked");
+        run(Path.of("cp"), "-R", Path.of("src/dist").toAbsolutePath().toString(), home.toString());
+        Path bin = Files.createDirectories(temp.resolve("recording jre/bin"));
+        Path release = Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"25.0.3\"\n");
+        executable(Files.writeString(bin.resolve("java"), """
+                #!/bin/sh
+                echo "$@"
+                case $1 in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo "$@" >"${1#*=}" ;; esac
+                """));
+        environment.put("JAVA_HOME", bin.getParent().toString());
+        Path quorate = home.resolve("bin/quorate");
+        String cache = "-XX:AOTCache=" + home.resolve("quorate.aot");
+        assertThat(run(quorate, "node").out()).doesNotContain(cache);
+
+        run(home.resolve("bin/quorate-optimize"));
+        assertThat(home.resolve("quorate.aot")).content().contains("--enable-native-access");
+        assertThat(run(quorate, "node").out())
+                .contains(cache, "--enable-native-access")
+                .doesNotContain("-Xshare");
+
+        environment.put("QUORATE_JAVA_OPTS", "-Xshare:off");
+        assertThat(run(quorate, "node").out()).contains("-jar").doesNotContain(cache);
+        environment.remove("QUORATE_JAVA_OPTS");
+        Files.writeString(release, "JAVA_VERSION=\"21\"\n");
+        assertThat(run(quorate, "node").out()).contains("-jar").doesNotContain(cache);
+
+        Files.writeString(release, "JAVA_VERSION=\"25.0.3\"\n");
+        environment.put("QUORATE_ARCHIVE", "classes");
+        run(home.resolve("bin/quorate-optimize"));
+        assertThat(run(quorate, "node").out()).contains("SharedArchiveFile").doesNotContain(cache);
     }
 
     private CommandRun launch(String... args) throws Exception {

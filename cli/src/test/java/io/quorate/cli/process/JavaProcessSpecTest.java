@@ -43,6 +43,14 @@ class JavaProcessSpecTest {
     }
 
     @Test
+    void aChildInheritsTheAotCacheUnlessItsOwnOptionsConflict() {
+        List<String> parent = List.of("-Xmx1g", "--enable-native-access=ALL-UNNAMED", "-XX:AOTCache=a.aot");
+        JavaProcessSpec child = JavaProcessSpec.of("child", Object.class, Path.of("log"));
+        assertThat(child.inherited(parent)).isEqualTo(parent.subList(1, 3));
+        assertThat(child.withJvmArgs(List.of("-Xshare:off")).inherited(parent)).isEqualTo(parent.subList(1, 2));
+    }
+
+    @Test
     void blankNameOrMainClassIsRefused() {
         Path log = Path.of("x.log");
         assertThatIllegalArgumentException()
