@@ -42,7 +42,8 @@ public final class CheckpointSchedule {
     public synchronized boolean isDue(long pendingBytes, long nowNanos, int shards) {
         int intervals = pendingBytes < FEW_BYTES ? 1 + shards / SHARDS_PER_INTERVAL : 1;
         boolean mayTry = !failed || nowNanos - lastNanos >= Math.min(intervalNanos, RETRY.toNanos());
-        boolean due = ((hasBurstEnded(pendingBytes, nowNanos) || pendingBytes >= bytes) && mayTry)
+        boolean retry = failed && pendingBytes >= BURST_BYTES;
+        boolean due = ((hasBurstEnded(pendingBytes, nowNanos) || pendingBytes >= bytes || retry) && mayTry)
                 || (pendingBytes > 0 && (nowNanos - lastNanos) / intervals >= intervalNanos);
         if (running || !due) {
             return false;

@@ -57,6 +57,17 @@ class CheckpointScheduleTest {
         assertThat(dueAt(130, 260, 40, 170)).containsExactly(260);
     }
 
+    @Test
+    void aFailedCheckpointOfABurstIsRetriedBeforeTheIntervalEnds() {
+        CheckpointSchedule hourly = new CheckpointSchedule(Duration.ofHours(1), 256 << 20, START);
+        long second = Duration.ofSeconds(1).toNanos();
+        assertThat(hourly.isDue(90 << 20, START + 3 * second)).isFalse();
+        assertThat(hourly.isDue(90 << 20, START + 6 * second)).isTrue();
+        hourly.finished(false);
+        assertThat(hourly.isDue(90 << 20, START + 15 * second)).isFalse();
+        assertThat(hourly.isDue(90 << 20, START + 16 * second)).isTrue();
+    }
+
     /** Reports the pending MiB every three seconds, and returns those at which a checkpoint was due. */
     private static List<Integer> dueAt(int... pendingMib) {
         CheckpointSchedule usual = new CheckpointSchedule(Duration.ofMinutes(1), 256 << 20, START);
