@@ -83,10 +83,10 @@ archive_classes() {
 }
 
 # Succeeds if the installation $1 has an AOT cache that this JVM may be given. The JVM would refuse to start with both that cache and
-# an option of class data sharing.
+# an option of class data sharing, which a file of options might contain too.
 has_aot_cache() {
-    case "${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
-        *-Xshare:* | *SharedArchive* | *ArchiveClasses* | *ClassList* | *-XX:AOT*) return 1 ;;
+    case " ${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+        *-Xshare:* | *SharedArchive* | *ArchiveClasses* | *ClassList* | *-XX:AOT* | *' @'* | *VMOptionsFile=* | *-XX:Flags=*) return 1 ;;
     esac
     [ "$major" -ge 25 ] && [ -s "$1/quorate.aot" ]
 }

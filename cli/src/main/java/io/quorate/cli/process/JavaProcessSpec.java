@@ -36,9 +36,9 @@ public record JavaProcessSpec(
     private static final List<String> INHERITED = List.of(
             ARCHIVE, AOT_CACHE, "-Xshare:", "-Xlog:", "--enable-native-access=", "--sun-misc-unsafe-memory-access=");
 
-    /** The JVM refuses to start with an AOT cache and one of these options. */
+    /** The JVM refuses to start with an AOT cache and one of these options, which a file of options might contain too. */
     private static final Pattern OWN_ARCHIVE =
-            Pattern.compile("-Xshare:|SharedArchive|ArchiveClasses|ClassList|-XX:AOT");
+            Pattern.compile("-Xshare:|SharedArchive|ArchiveClasses|ClassList|-XX:AOT|^@|VMOptionsFile=|-XX:Flags=");
 
     public JavaProcessSpec {
         if (name.isBlank()) {

@@ -314,6 +314,8 @@ class LauncherTest {
 
         environment.put("QUORATE_JAVA_OPTS", "-Xshare:off");
         assertThat(run(quorate, "node").out()).contains("-jar").doesNotContain(cache);
+        environment.put("QUORATE_JAVA_OPTS", "@options");
+        assertThat(run(quorate, "node").out()).contains("-jar").doesNotContain(cache);
         environment.remove("QUORATE_JAVA_OPTS");
         Files.writeString(release, "JAVA_VERSION=\"21\"\n");
         assertThat(run(quorate, "node").out()).contains("-jar").doesNotContain(cache);
