@@ -75,6 +75,7 @@ final class RatisGroup implements ConsensusGroup {
     /** The state machine of a hosted shard. */
     private final class Machine extends RatisStateMachineAdapter implements RaftContext.Source {
         private final Runnable reopen;
+        private volatile boolean snapshotWaits;
 
         Machine(ReplicaDriver driver, RaftSync sync, Runnable reopen) {
             super(driver, sync);
@@ -89,6 +90,32 @@ final class RatisGroup implements ConsensusGroup {
         public void notifyServerShutdown(RoleInfoProto role, boolean allServer) {
             super.notifyServerShutdown(role, allServer);
             if (!allServer && view.mayOnlyVote() && !context.health().isLogBroken()) {
+                reopen.run();
+            }
+        }
+
+        @Override
+        public void pause() {
+            super.pause();
+            snapshotWaits = true;
+        }
+
+        @Override
+        public void reinitialize() throws IOException {
+            snapshotWaits = false;
+            super.reinitialize();
+        }
+
+        /**
+         * A received snapshot can purge the segment that the apply thread is about to read, and Ratis then closes the division. The
+         * replica is reopened from that snapshot.
+         */
+        @Override
+        public void close() throws IOException {
+            super.close();
+            if (snapshotWaits
+                    && !context.health().isClosing()
+                    && !context.health().isLogBroken()) {
                 reopen.run();
             }
         }

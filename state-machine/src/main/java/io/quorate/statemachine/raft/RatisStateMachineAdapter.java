@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.compat.FollowerTransactions;
+import io.quorate.statemachine.raft.compat.LogCacheEviction;
 import io.quorate.statemachine.raft.compat.RatisThreads;
 import io.quorate.statemachine.raft.storage.GroupDurability;
 import io.quorate.statemachine.raft.storage.RatisCheckpoints;
@@ -91,6 +92,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
             throw e;
         }
         getLifeCycle().transition(LifeCycle.State.RUNNING);
+        LogCacheEviction.openLog(server.getDivision(groupId));
     }
 
     @Override

@@ -34,7 +34,10 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.AutoCloseableLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -120,6 +123,47 @@ class StalledFollowerTest {
         assertThat(entriesOnHeap()).isEqualTo(COMMANDS.size());
     }
 
+    @Test
+    void aReplayAfterARestartDoesNotFillTheCache() throws IOException {
+        sendCommands();
+        stalled.gate().complete(null);
+        follower.getRaftServer().close();
+        Recorder replayed = new Recorder(stalled.gate(), new CopyOnWriteArrayList<>());
+        follower = start(group.getPeer(follower.getId()), replayed);
+        await("the replay").atMost(PATIENCE).until(() -> replayed.applied().equals(COMMANDS));
+
+        readWholeLog();
+        await("the cache shrinks").atMost(PATIENCE).until(() -> {
+            follower.getRaftLog().get(1); // A cache miss repeats a signal that the evicting thread may have missed.
+            return entriesOnHeap() < COMMANDS.size() / 2;
+        });
+    }
+
+    @Test
+    void missedEvictionsAreMadeUp() throws IOException {
+        sendCommands();
+        AutoCloseableLock blocksEviction = ((RaftLogBase) follower.getRaftLog()).writeLock();
+        try {
+            readWholeLog();
+        } finally {
+            blocksEviction.close();
+        }
+        sendCommands();
+        await("the cache shrinks").atMost(PATIENCE).until(this::entriesOnHeap, count -> count < COMMANDS.size() / 2);
+    }
+
+    private void readWholeLog() throws IOException {
+        received.clear();
+        for (long index = 1; index < follower.getRaftLog().getNextIndex(); index++) {
+            watch(index);
+        }
+    }
+
+    private void watch(long index) throws IOException {
+        received.add(new WeakReference<>(
+                follower.getRaftLog().get(index).getStateMachineLogEntry().getLogData()));
+    }
+
     private void sendCommands() throws IOException {
         try (RaftClient client = RaftClient.newBuilder()
                 .setRaftGroup(group)
@@ -132,10 +176,7 @@ class StalledFollowerTest {
                         .pollInterval(Duration.ofMillis(1))
                         .until(() -> follower.getRaftLog().getFlushIndex() >= index
                                 && follower.getRaftLog().getNextIndex() > index);
-                received.add(new WeakReference<>(follower.getRaftLog()
-                        .get(index)
-                        .getStateMachineLogEntry()
-                        .getLogData()));
+                watch(index);
             }
         }
     }
@@ -155,11 +196,13 @@ class StalledFollowerTest {
         properties.set("raft.server.log.log-metadata.enabled", "false");
         properties.set("raft.server.log.segment.size.max", "32KB");
         properties.set("raft.server.log.segment.cache.num.max", "2");
+        properties.set("raft.server.snapshot.trigger-when-stop.enabled", "false");
         Parameters parameters = new Parameters();
         RaftSync sync = QuorateStateMachine.prepare(properties, parameters, (id, failure) -> {});
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(peer.getId())
                 .setGroup(group)
+                .setOption(RaftStorage.StartupOption.RECOVER)
                 .setProperties(properties)
                 .setParameters(parameters)
                 .setStateMachineRegistry(

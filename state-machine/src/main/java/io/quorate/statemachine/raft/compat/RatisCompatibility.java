@@ -44,6 +44,7 @@ public final class RatisCompatibility {
                                 TransitionVotes.REQUIRED,
                                 ElectionTimeout.REQUIRED,
                                 FollowerCatchUp.REQUIRED,
+                                LogCacheEviction.REQUIRED,
                                 FollowerTransactions.REQUIRED,
                                 MembershipFailures.REQUIRED,
                                 RatisMetricTexts.REQUIRED)

@@ -1,0 +1,77 @@
+package io.quorate.statemachine.raft.compat;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogIndex;
+import org.apache.ratis.server.raftlog.segmented.CacheInvalidationPolicy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps Ratis' log cache near its configured size while a replica has many entries to apply. */
+public final class LogCacheEviction {
+    private static final Logger log = LoggerFactory.getLogger(LogCacheEviction.class);
+    private static final String SEGMENTED = "server.raftlog.segmented.";
+    private static final String LOG_CLASS = SEGMENTED + "SegmentedRaftLog";
+    private static final String CACHE_CLASS = SEGMENTED + "SegmentedRaftLogCache";
+    private static final PrivateMember STATE = PrivateMember.field("ServerState", "RaftServerImpl", "state");
+    private static final PrivateMember RAFT_LOG = PrivateMember.field("MemoizedSupplier", "ServerState", "log");
+    private static final PrivateMember CACHE = PrivateMember.field("SegmentedRaftLogCache", LOG_CLASS, "cache");
+    private static final PrivateMember WORKER =
+            PrivateMember.field("SegmentedRaftLogWorker", LOG_CLASS, "fileLogWorker");
+    private static final PrivateMember EVICTABLE =
+            PrivateMember.field("RaftLogIndex", SEGMENTED + "SegmentedRaftLogWorker", "safeCacheEvictIndex");
+    private static final PrivateMember LAST_CLOSED =
+            PrivateMember.method("long", CACHE_CLASS, "getLastIndexInClosedSegments");
+    private static final PrivateMember POLICY =
+            PrivateMember.field("CacheInvalidationPolicy", CACHE_CLASS, "evictionPolicy");
+    private static final PrivateMember CACHED = PrivateMember.method("long", CACHE_CLASS, "getCachedSegmentNum");
+    private static final PrivateMember LIMIT = PrivateMember.method("int", CACHE_CLASS, "getMaxCachedSegments");
+    private static final PrivateMember EVICT = PrivateMember.method("void", SEGMENTED + "LogSegment", "evictCache");
+
+    static final List<Requirement> REQUIRED =
+            List.of(STATE, RAFT_LOG, CACHE, WORKER, EVICTABLE, LAST_CLOSED, POLICY, CACHED, LIMIT, EVICT);
+
+    private LogCacheEviction() {}
+
+    /**
+     * Opens the log and corrects its eviction before any other thread uses it. Must be the last step of the state machine's initialization,
+     * after which Ratis would open the log itself. It only warns if an application's own server runs a Ratis without these members.
+     */
+    public static void openLog(RaftServer.Division division) {
+        if (!STATE.belongsTo(division)
+                || REQUIRED.stream().anyMatch(member -> member.missing().isPresent())) {
+            log.warn("this version of Ratis may keep all replayed entries on the heap");
+            return;
+        }
+        Object raftLog = ((Supplier<?>) RAFT_LOG.get(STATE.get(division))).get();
+        Object cache = CACHE.get(raftLog);
+        // Until it closes another segment, Ratis would evict nothing after the snapshot, although all of it was just
+        // read from disk.
+        RaftLogIndex evictable = (RaftLogIndex) EVICTABLE.get(WORKER.get(raftLog));
+        evictable.updateToMax((long) LAST_CLOSED.invoke(cache), change -> {});
+        makeUpMissedEvictions(cache);
+    }
+
+    /**
+     * Ratis evicts one unapplied segment for each new one, and none if its thread misses the signal. A second pass works off that excess.
+     * The policy needs a proxy because one of its parameter types is not public.
+     */
+    private static void makeUpMissedEvictions(Object cache) {
+        Object policy = POLICY.get(cache);
+        int usual =
+                (int) LIMIT.invoke(cache) + 2; // The newest closed segment and the one being applied cannot be evicted.
+        InvocationHandler twoPasses = (proxy, method, arguments) -> {
+            Object result = method.invoke(policy, arguments);
+            if (result instanceof List<?> segments && (long) CACHED.invoke(cache) - segments.size() > usual) {
+                segments.forEach(EVICT::invoke);
+                return method.invoke(policy, arguments);
+            }
+            return result;
+        };
+        Class<?> type = CacheInvalidationPolicy.class;
+        POLICY.set(cache, Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, twoPasses));
+    }
+}
