@@ -19,9 +19,10 @@ import picocli.CommandLine.Spec;
             "The shell must find the command as 'quorate': put it on the PATH, for example with"
                     + " ln -s \"$PWD/quorate\" ~/.local/bin/quorate",
             "",
-            "bash, for one session: the first example; for good: the second, where the package bash-completion is installed.",
-            "zsh: in ~/.zshrc, behind 'autoload -U +X compinit && compinit; autoload -U +X bashcompinit && bashcompinit', the first"
-                    + " example.",
+            "In bash, the first example lasts for one session. The second is permanent, and needs the package"
+                    + " bash-completion.",
+            "In zsh, put the first example into ~/.zshrc, after 'autoload -U +X compinit && compinit; autoload -U +X"
+                    + " bashcompinit && bashcompinit'.",
             "After an upgrade of Quorate, print it again."
         },
         mixinStandardHelpOptions = true,

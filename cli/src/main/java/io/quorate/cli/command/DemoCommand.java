@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Shows it all, with real processes on this machine, within a minute.",
+            "Demonstrates replication, failover and a membership change, with real processes on this machine.",
             "",
             "Starts three nodes in a fresh directory, feeds them a file line by line, kills the leader with -9 in the middle, starts it"
                     + " again, adds a fourth peer, removes one, and compares every voter with what was acknowledged, byte for byte."

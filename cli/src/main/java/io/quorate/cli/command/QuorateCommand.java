@@ -50,8 +50,8 @@ import picocli.CommandLine.Command;
             "  quorate dev",
             "  quorate status",
             "",
-            "Every command explains itself: quorate COMMAND --help. Its options may stand before it, too. With --json it prints one JSON "
-                    + "object, for an error, too."
+            "'quorate COMMAND --help' describes a command. Options may also come before the command. With --json, it"
+                    + " prints one JSON object, even for an error."
         })
 final class QuorateCommand extends CommandGroup {
     /** In the order of the help. They are not in the annotation, because picocli would then build them all at every start. */

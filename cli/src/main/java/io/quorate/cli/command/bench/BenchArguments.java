@@ -61,8 +61,7 @@ public final class BenchArguments {
             names = "--connections",
             defaultValue = "1",
             converter = Converters.Count.class,
-            description =
-                    "Connections that the clients share; as many as clients: one each. Default: ${DEFAULT-VALUE} connection.")
+            description = "The number of connections that the clients share. Default: ${DEFAULT-VALUE} connection.")
     private int connections;
 
     @Option(
@@ -114,14 +113,17 @@ public final class BenchArguments {
             defaultValue = "180s",
             converter = Converters.TimeOrNone.class,
             description =
-                    "After how long to measure though it is not steady; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+                    "The longest warm-up, after which even an unsteady load is measured; a bare number is seconds. Default:"
+                            + " ${DEFAULT-VALUE}.")
     private Duration maxWarmup;
 
     @Option(
             names = "--steady-windows",
             defaultValue = "5",
             converter = Converters.Count.class,
-            description = "Windows of two seconds that must agree for steady. Default: ${DEFAULT-VALUE} windows.")
+            description =
+                    "How many two-second windows must agree for the load to count as steady. Default: ${DEFAULT-VALUE}"
+                            + " windows.")
     private int steadyWindows;
 
     @Option(
@@ -137,8 +139,8 @@ public final class BenchArguments {
             defaultValue = "0.10",
             converter = Converters.Fraction.class,
             description =
-                    "What all just-in-time compilers together may still use in these windows, in cores, up to 1. Default:"
-                            + " ${DEFAULT-VALUE} cores.")
+                    "The CPU that all JIT compilers together may use in these windows, up to 1 core. Default: ${DEFAULT-VALUE}"
+                            + " cores.")
     private double steadyCompiling;
 
     @Option(

@@ -9,8 +9,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "bench",
         description = {
-            "Measures appends, reads or failover on three servers that it starts on this machine, and stops; or the log in segment"
-                    + " files without any ('wal').",
+            "Runs benchmarks on servers that it starts and stops on this machine.",
             "",
             "Each run warms up until throughput is steady and the just-in-time compilers are done (and says so when it never"
                     + " was), then measures. With --baseline bare Ratis runs under the same load in turn, so that ratios hold on a"
@@ -83,7 +82,7 @@ public final class BenchCommand extends CommandGroup {
     @Command(
             name = "read",
             description = {
-                "Measures reads of 100,000 keys that it writes before: linearizable and on the leader unless told otherwise.",
+                "Writes 100,000 keys, then measures reads of them: by default, linearizable reads on the leader.",
                 "",
                 "--consistency and --read-from are those of 'quorate kv get': '--read-from secondary' are linearizable reads on"
                         + " followers. Bare Ratis reads as its leader answers, without a check."

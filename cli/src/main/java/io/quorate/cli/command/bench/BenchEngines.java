@@ -18,7 +18,8 @@ final class BenchEngines {
             defaultValue = "raft",
             converter = EngineOptions.Name.class,
             description =
-                    "The consensus engines to measure in turn; each is compared with the first. Default: ${DEFAULT-VALUE}.")
+                    "The engines to measure in turn (raft, paxos, gossip); each is compared with the first. Default:"
+                            + " ${DEFAULT-VALUE}.")
     private List<Consensus> engines;
 
     @Option(

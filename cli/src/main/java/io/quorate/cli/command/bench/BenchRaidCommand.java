@@ -18,9 +18,8 @@ import picocli.CommandLine.Option;
         description = {
             "Measures how fast files are striped over nodes, read, read without some of the nodes, and rebuilt.",
             "",
-            "Starts as many node processes as a stripe has chunks, and spares. They share this machine and its disk with one another and"
-                    + " with whoever writes, so the disk is measured in turn. In the end a shard is appended to, with and without a"
-                    + " rebuild beside it."
+            "Starts a node process for each chunk of a stripe, and spares. They share one disk, whose own speed is"
+                    + " measured for comparison. The last phase appends to a shard with and without a concurrent rebuild."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
@@ -64,7 +63,8 @@ final class BenchRaidCommand implements Callable<Integer> {
             paramLabel = "SIZE",
             defaultValue = "20MiB",
             converter = Converters.Pace.class,
-            description = "Of the rebuild beside which is appended, a second. Default: ${DEFAULT-VALUE}")
+            description =
+                    "The bytes per second of the rebuild that runs concurrently with appends. Default: ${DEFAULT-VALUE}")
     private long bytesPerSecond;
 
     @Option(
@@ -73,7 +73,7 @@ final class BenchRaidCommand implements Callable<Integer> {
             defaultValue = "10s",
             converter = Converters.Time.class,
             description =
-                    "How long is appended before and after each rebuild; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+                    "How long to append before and after each rebuild; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @Mixin

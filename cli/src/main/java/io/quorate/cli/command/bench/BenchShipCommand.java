@@ -19,8 +19,8 @@ import picocli.CommandLine.Option;
         description = {
             "Measures how fast a standby receives and applies a log, and how fast that is restored from an archive.",
             "",
-            "A shard on one node process, its standby on another: first with a log that is there already, then while the shard is written to as"
-                    + " fast as it goes. Both nodes share this machine with whoever writes."
+            "A shard runs in one node process and its standby in another. The standby first receives a backlog, then"
+                    + " follows the shard under full load. Both nodes share this machine with the load generator."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
@@ -36,7 +36,7 @@ final class BenchShipCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "1000000",
             converter = Converters.LargeCount.class,
-            description = "Entries that are there when the standby comes. Default: ${DEFAULT-VALUE} entries")
+            description = "The backlog when the standby is attached. Default: ${DEFAULT-VALUE} entries")
     private int entries;
 
     @Option(

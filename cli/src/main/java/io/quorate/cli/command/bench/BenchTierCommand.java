@@ -42,7 +42,8 @@ final class BenchTierCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "10",
             converter = Converters.Count.class,
-            description = "Moved in each round; up to four a leader moves slowly. Default: ${DEFAULT-VALUE} segments.")
+            description = "The segments to move in each round; a leader throttles a backlog of four or fewer. Default:"
+                    + " ${DEFAULT-VALUE} segments.")
     private int segments;
 
     @Option(
@@ -66,7 +67,7 @@ final class BenchTierCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "3",
             converter = Converters.Count.class,
-            description = "Before those; they are shown, and do not count. Default: ${DEFAULT-VALUE} rounds.")
+            description = "Warm-up rounds, which are shown but not counted. Default: ${DEFAULT-VALUE} rounds.")
     private int practice;
 
     @Option(

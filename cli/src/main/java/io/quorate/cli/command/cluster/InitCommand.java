@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "init",
         description = {
-            "Makes one cluster of the nodes given with --server, once.",
+            "Bootstraps a cluster from the nodes given with --server.",
             "",
             "The nodes must run and wait. They get a common cluster id and a metadata shard, which holds the list of nodes and"
                     + " shards. Running it again, after a failure or by mistake, is harmless."

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** Leadership of a shard. */
 @Command(
         name = "leader",
-        description = "Shows who leads a shard, hands leadership to another voter, and spreads leaders over the nodes.",
+        description = "Shows a shard's leader, transfers leadership, and spreads leaders over the nodes.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         commandListHeading = "%nCommands:%n",
@@ -34,7 +34,7 @@ public final class LeaderCommand extends CommandGroup {
     /** Shows. */
     @Command(
             name = "show",
-            description = "Shows who leads a shard, by its own word.",
+            description = "Shows the node that reports itself as a shard's leader.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -80,9 +80,9 @@ public final class LeaderCommand extends CommandGroup {
     @Command(
             name = "balance",
             description = {
-                "Spreads the leaders of all shards over the nodes: after restarts and failures a few nodes may lead most of them, and do "
-                        + "most of the work.",
-                "Moves one after the other; each holds back the shard's writes for a moment. Safe to repeat."
+                "Spreads the leaders of all shards evenly over the nodes.",
+                "After restarts, a few nodes may lead most shards. Leaders move one at a time, and each move briefly"
+                        + " delays that shard's writes. Safe to repeat."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",

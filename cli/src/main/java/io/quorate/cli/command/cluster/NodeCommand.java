@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "node",
         description = {
-            "Runs a node in the foreground until SIGTERM or Ctrl-C, then hands over what it leads and stops.",
+            "Runs a node in the foreground. On SIGTERM or Ctrl-C, it transfers its leaderships and stops.",
             "",
             "A new node formats its data directory and waits until 'quorate init' or 'quorate peers add' makes it part of a cluster."
         },

@@ -150,7 +150,7 @@ public final class NodesCommand extends CommandGroup {
     @Command(
             name = "add",
             description = {
-                "Makes a node part of the cluster, as a member of no shard.",
+                "Adds a node to the cluster, without adding it to a shard.",
                 "",
                 "It can hold chunks of striped files then ('quorate raid'), and new shards may be placed on it. May be repeated."
             },
@@ -187,7 +187,7 @@ public final class NodesCommand extends CommandGroup {
     @Command(
             name = "zone",
             description = {
-                "Says what zone a node is in: a rack, a room, whatever fails at once.",
+                "Sets a node's zone: a rack, a room or another unit that fails as a whole.",
                 "",
                 "New shards and striped files are spread over as many zones as there are. A node without one counts as a zone of its own. What is"
                         + " there already stays where it is. With DATACENTRE/ZONE they are spread over datacentres first."
@@ -238,10 +238,11 @@ public final class NodesCommand extends CommandGroup {
     @Command(
             name = "chunks",
             description = {
-                "Says which chunks of striped files a node gets, in all shards.",
+                "Sets whether a node stores chunks of striped files, for all shards.",
                 "",
-                "A spare gets none of new files, and rebuilds take it first, unless another node spreads a file better over zones. With none it"
-                        + " gets none at all, and the shards' leaders move what it has to others; 'quorate raid rebuild' does so at once."
+                "A spare gets no chunks of new files, and rebuilds prefer it unless another node spreads a file better"
+                        + " over zones. With 'none', the node gets no chunks, and the shards' leaders move those it has; 'quorate"
+                        + " raid rebuild' does so at once."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
@@ -283,9 +284,9 @@ public final class NodesCommand extends CommandGroup {
                         + " then out of the cluster. Refused while a shard has it as a member, and while it is alive and serves any"
                         + " shard. May be repeated.",
                 "",
-                "What the node still had to do, such as deleting its part of a removed shard, counts as done. So its disk never comes"
-                        + " back: a node that is started with it serves nothing, and says so. Start it with an empty data directory"
-                        + " to add it anew, under the same name if wanted: it is another peer then."
+                "The node's pending work, such as deleting its replica of a removed shard, counts as done. A node that"
+                        + " starts from its disk therefore serves nothing, and reports why. With an empty data directory it can be"
+                        + " added again as a new peer, also under the same name."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",

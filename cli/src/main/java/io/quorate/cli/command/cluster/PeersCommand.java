@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Lists, adds, removes and promotes members of a shard while it serves.",
             "",
-            "Every command may be repeated after any failure and goes on where it was."
+            "After a failure, repeat the command to continue."
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
@@ -107,9 +107,8 @@ public final class PeersCommand extends CommandGroup {
             description = {
                 "Adds the node at an address to a shard.",
                 "",
-                "The node joins the cluster if it is new, is brought up to date as an observer, which counts for no majority, and votes once it has"
-                        + " caught up. How far it is is shown once a second; --timeout counts from when it last came"
-                        + " nearer."
+                "The node joins the cluster if it is new, catches up as an observer, and then becomes a voter. Progress is"
+                        + " shown once a second, and --timeout counts from the last progress."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
@@ -136,7 +135,8 @@ public final class PeersCommand extends CommandGroup {
                     names = "--role",
                     paramLabel = "ROLE",
                     description =
-                            "voter; observer: it follows, but does not vote; or witness: it votes and keeps the log, but holds no data. Default: voter")
+                            "voter, observer (replicates, but does not vote) or witness (votes and keeps the log, but holds no state)."
+                                    + " Default: voter")
             private String role = "voter";
 
             @Option(names = "--observer", description = "The same as --role observer.")
@@ -165,9 +165,10 @@ public final class PeersCommand extends CommandGroup {
     @Command(
             name = "remove",
             description = {
-                "Removes a node from a shard and deletes what it kept of it.",
+                "Removes a node from a shard, and deletes its replica.",
                 "",
-                "Leadership leaves the node first. Refused if the voters that remain, answer and have no problem would be no majority.",
+                "If the node leads, leadership is transferred first. Refused if the remaining healthy voters would not be"
+                        + " a majority.",
                 "",
                 "A node that is dead is removed all the same; what it kept stays on its disk then. Once no shard has it any more,"
                         + " 'quorate nodes remove' takes it out of the cluster."

@@ -27,9 +27,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "shards",
         description = {
-            "Lists, creates, upgrades and removes shards; skips what cannot be applied.",
+            "Lists, creates, upgrades and removes shards, and skips entries that cannot be applied.",
             "",
-            "A shard is a log of its own with an application behind it: 'kv' (keys and values) or 'log' (entries under their LSN)."
+            "A shard is a replicated log with an application, such as 'kv' (keys and values) or 'log' (entries under"
+                    + " their LSN)."
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
@@ -147,7 +148,7 @@ public final class ShardsCommand extends CommandGroup {
                 paramLabel = "NAME",
                 defaultValue = "kv",
                 converter = Converters.Text.class,
-                description = "kv or log, or what the nodes have besides. Default: ${DEFAULT-VALUE}")
+                description = "kv, log, or another application that the nodes have loaded. Default: ${DEFAULT-VALUE}")
         private String application;
 
         @Option(

@@ -22,16 +22,16 @@ import picocli.CommandLine.Parameters;
         description = {
             "Makes all replicas of a shard skip one entry that their application cannot apply.",
             "",
-            "A replica whose apply function throws parks at that entry; 'quorate status' names its LSN. Mend the application and "
-                    + "restart, if you can. If you cannot, this command lets the shard go on: the entry keeps its LSN, whoever appended it "
-                    + "is told that it was skipped, the state does not change.",
+            "A replica whose apply function throws halts (is 'parked') at that entry, and 'quorate status' shows its"
+                    + " LSN. If you can, fix the application and restart. Otherwise this command lets the shard continue: the"
+                    + " entry keeps its LSN, its writer is told that it was skipped, and the state does not change.",
             "",
-            "Refused if a member has applied the entry: then rebuild the parked replicas from the others "
-                    + "(peers remove, wipe its data directory, peers add). There is no way back.",
+            "Refused if a member has applied the entry; rebuild the halted replicas from the others instead (peers"
+                    + " remove, wipe the data directory, peers add). A skip cannot be undone.",
             "",
-            "Refused, too, if a member does not answer: start it. It cannot be removed from the shard, since that takes a leader, and"
-                    + " nobody leads while all others are parked. If it is lost for good, name it with --without: the others, which"
-                    + " must be a majority, go on and take it out of the shard."
+            "Also refused if a member does not answer, so start it. It cannot be removed first, because halted"
+                    + " replicas elect no leader. If it is permanently lost, name it with --without: the others, which must be a"
+                    + " majority, continue and remove it from the shard."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -67,7 +67,7 @@ final class ShardsSkipCommand implements Runnable {
                             + " that is lost. Default: none")
     private List<NodeId> without = List.of();
 
-    @Option(names = "--yes", description = "Do not ask whether what this entry says may be lost.")
+    @Option(names = "--yes", description = "Do not ask before discarding the entry.")
     private boolean confirmed;
 
     @Override

@@ -21,8 +21,9 @@ import picocli.CommandLine.Parameters;
                     + "cannot make them differ. First restart all nodes with a build that has the new version; until this command "
                     + "they go on with the old one. Refused, naming the member, while one does not have it or does not answer.",
             "",
-            "The feature level, which says what a log may hold, goes to the newest that all have along with it. That of 'meta' is the "
-                    + "cluster's: every node has to have it, and one without it is not let in any more.",
+            "The feature level, which determines what a log may hold, also rises to the newest that all members"
+                    + " support. The level of 'meta' applies to the cluster: every node must support it, and older nodes can no"
+                    + " longer join.",
             "",
             "There is no way back: versions never go down."
         },
@@ -47,7 +48,7 @@ final class ShardsUpgradeCommand implements Runnable {
             description = "Version to go to. Default: the newest that all members have.")
     private Integer applyVersion;
 
-    @Option(names = "--dry-run", description = "Change nothing; only say who stands against it.")
+    @Option(names = "--dry-run", description = "List the members that prevent the upgrade, and change nothing.")
     private boolean dryRun;
 
     @Override

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 /** Snapshots of a shard. */
 @Command(
         name = "snapshot",
-        description = "Makes a shard's state durable, so that the consensus log before it may go.",
+        description = "Makes a shard's state durable, so that the consensus log up to it can be deleted.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         commandListHeading = "%nCommands:%n",
@@ -27,9 +27,9 @@ public final class SnapshotCommand extends CommandGroup {
             description = {
                 "Takes a snapshot on every member of a shard that can be reached, and prints the LSN of each.",
                 "",
-                "Segments of the consensus log that lie before it are deleted, but for the one that is being written and for some that "
-                        + "spare a member which was away a copy of the whole state: the last 10,000 consensus entries or 64 MiB, "
-                        + "whatever is less (many-shards: 1,000 or 4 MiB), and eight times as much while a member lacks them.",
+                "Earlier segments of the consensus log are deleted, except for the open one and a tail from which a"
+                        + " lagging member can catch up: the last 10,000 consensus entries or 64 MiB, whichever is less"
+                        + " (many-shards: 1,000 or 4 MiB), and eight times as much while a member lacks them.",
                 "",
                 "Exits with 7 if a member failed, with 5 if all did."
             },

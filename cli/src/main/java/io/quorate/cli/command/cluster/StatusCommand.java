@@ -26,8 +26,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "status",
         description = {
-            "Shows how the cluster is, in its first line, then each node and its shards: who leads, how far each has applied, and what "
-                    + "is wrong.",
+            "Shows the cluster's health in one line, then each node's replicas with their roles, progress and"
+                    + " problems.",
             "",
             "Asks every node of the cluster, whichever --server names. Exits with 0 if nothing is wrong, with 7 if all shards serve but a "
                     + "node does not answer or a replica has a problem or is far behind, with 5 if a shard takes no writes, the metadata cannot be read, or there is "

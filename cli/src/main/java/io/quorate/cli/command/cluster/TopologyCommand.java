@@ -33,10 +33,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "topology",
         description = {
-            "Shows where nodes stand, which of them hold which shards, and which shard holds a key; changes that by a file.",
+            "Shows the nodes' locations, the shards' members and the routes of keys, and changes them to match a file.",
             "",
-            "The file is YAML or JSON, as 'show' prints it, whole or in part: nodes, shards and routes that it does not name stay as they are. Of"
-                    + " a shard that it names the members are those, and no others."
+            "The file is YAML or JSON, as 'show' prints it. Nodes, shards and routes that it omits stay unchanged. A"
+                    + " shard that it names gets exactly the listed members."
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
@@ -78,7 +78,7 @@ public final class TopologyCommand extends CommandGroup {
             description = {
                 "Prints the topology of the cluster as YAML, or with --json as JSON: a file for 'plan' and 'apply'.",
                 "",
-                "What a shard would not survive stands beside it as a comment."
+                "Comments name the failures that a shard would not survive."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
@@ -177,7 +177,7 @@ public final class TopologyCommand extends CommandGroup {
     /** Plans. */
     @Command(
             name = "plan",
-            description = "Prints the steps that would make the cluster what a file says, and changes nothing.",
+            description = "Prints the steps that would make the cluster match a file, and changes nothing.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -196,10 +196,11 @@ public final class TopologyCommand extends CommandGroup {
     @Command(
             name = "apply",
             description = {
-                "Makes the cluster what a file says, step by step; may be repeated, and goes on where it was.",
+                "Changes the cluster step by step to match a file. After a failure, repeat it to continue.",
                 "",
-                "A shard's new members have caught up before others leave. A route is changed only if the shards that lose keys by that take no more"
-                        + " writes, so that nobody writes a key to the wrong one: docs/topology.md shows how a shard is split."
+                "A shard's new members catch up before others leave. A route changes only if the shards that lose keys no"
+                        + " longer take writes, so that no key is written to the wrong shard. docs/topology.md shows how to split a"
+                        + " shard."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",

@@ -37,16 +37,17 @@ import picocli.CommandLine.Spec;
         description = {
             "Prints entries from an LSN on, one per line.",
             "",
-            "Of a shard with application 'log', what it keeps: byte for byte to a pipe or a file, and with control characters "
-                    + "escaped to a terminal. Of any other, the commands as they lie in its leader's "
-                    + "log: those of 'kv' in words, of others with what is no text as \\xNN. That log is cut behind a checkpoint; "
-                    + "the first entry that is left is named.",
+            "For a shard with the application 'log', it prints the stored entries: byte for byte to a pipe or a file,"
+                    + " and with control characters escaped to a terminal. For other shards, it prints the commands in the"
+                    + " leader's log: decoded for 'kv', otherwise with non-text bytes as \\xNN. That log is deleted up to a"
+                    + " checkpoint, and the command names the first entry that remains.",
             "",
             "With --framed each is preceded by its length as 4 bytes, as 'log append --framed' takes it, and is never changed. With"
                     + " --json, one object with the array 'entries' and 'next', the LSN to read on from.",
             "",
-            "--follow goes on with what is appended, until it is interrupted: over failovers and restarts, which it tells on standard"
-                    + " error. With --json it prints an object for each entry, a line each. It fails once the shard is removed, also if another gets its name."
+            "--follow prints new entries until it is interrupted, and reports failovers and restarts on standard"
+                    + " error. With --json it prints one object per line. It fails once the shard is removed, even if another"
+                    + " gets its name."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -82,7 +83,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
                             + " Default: none.")
     private String slot;
 
-    @Option(names = "--follow", description = "Go on with what is appended, until interrupted.")
+    @Option(names = "--follow", description = "Keep printing new entries until interrupted.")
     private boolean follow;
 
     @Option(names = "--lsn", description = "Print the LSN before each entry.")

@@ -36,14 +36,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "mirror",
         description = {
-            "Keeps keys of a key-value shard the same in a shard of another cluster, which has keys of its own besides; until interrupted.",
+            "Copies the changes of a key-value shard to a writable shard of another cluster, until interrupted.",
             "",
-            "Unlike a standby the other shard takes writes. Nothing is lost or done twice, wherever and whenever this command is started again; a"
-                    + " second one of the same name is told to end. Two shards may mirror each other, if each key is written on one side only; what came from one goes no"
-                    + " further, also not to a third. A conditional write is copied only if its conditions held.",
+            "Unlike a standby, the target takes writes of its own. You can restart this command anywhere without"
+                    + " losing or repeating a change; of two mirrors with the same name, one is told to stop. Two shards may"
+                    + " mirror each other if each key is written on one side only. Mirrored changes are not mirrored again, even"
+                    + " to a third shard. A conditional write is copied only if its conditions held.",
             "",
-            "Begins with what changes from now on: the shard gets a replication slot, which keeps the log until the other side has it. Where it"
-                    + " stands is kept there, under keys that begin with " + KvMirror.POSITIONS + "."
+            "Only changes from now on are copied. A replication slot retains the log until the target has it. The"
+                    + " mirror's position is stored in the target, under keys that begin with " + KvMirror.POSITIONS
+                    + "."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -76,7 +78,7 @@ public final class MirrorCommand extends OnOneShard implements Runnable {
             names = "--operation",
             paramLabel = "KIND",
             defaultValue = "all",
-            description = "Only such writes: put (nothing is removed there), delete, or all. Default: ${DEFAULT-VALUE}")
+            description = "The writes to copy: put, delete or all. Default: ${DEFAULT-VALUE}")
     private Writes operation;
 
     @Option(
@@ -84,7 +86,7 @@ public final class MirrorCommand extends OnOneShard implements Runnable {
             paramLabel = "NAME",
             defaultValue = "mirror",
             converter = Converters.SlotName.class,
-            description = "Of the mirror, and of its replication slot. Default: ${DEFAULT-VALUE}")
+            description = "Name of the mirror and of its replication slot. Default: ${DEFAULT-VALUE}")
     private String name;
 
     @Option(names = "--once", description = "End as soon as the other side has everything.")

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "slots",
         description = {
-            "Named places of readers in a shard's log: what a reader has not confirmed stays, on every member.",
+            "Manages replication slots, which make every member retain the log that a reader has not confirmed.",
             "",
             "A slot is kept by the shard itself, so that it survives failovers and restarts. Read with 'quorate log tail SHARD --slot"
                     + " NAME'."
@@ -104,10 +104,10 @@ public final class SlotsCommand extends CommandGroup {
     @Command(
             name = "create",
             description = {
-                "Creates a slot that begins after what is in the log now, or with an entry that other slots hold back.",
+                "Creates a slot at the end of the log, or at an entry that other slots retain.",
                 "",
-                "With --max-bytes it is invalidated once it holds back more: then its reader has to begin anew. Without, a reader that"
-                        + " never comes back fills the disks of all members."
+                "A slot that retains more than --max-bytes is invalidated, and its reader must start again. Without a"
+                        + " limit, a reader that never returns fills the disks of all members."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
@@ -126,7 +126,8 @@ public final class SlotsCommand extends CommandGroup {
                 paramLabel = "BYTES",
                 defaultValue = "0",
                 converter = Converters.Room.class,
-                description = "Log that it may hold back on a member; 0 for any amount. Default: ${DEFAULT-VALUE}")
+                description =
+                        "The most log that the slot may retain on a member; 0 for no limit. Default: ${DEFAULT-VALUE}")
         private long maxBytes;
 
         @Override
@@ -143,7 +144,7 @@ public final class SlotsCommand extends CommandGroup {
     /** Confirms. */
     @Command(
             name = "confirm",
-            description = "Says that a slot's reader has everything up to an entry, so that it may go.",
+            description = "Confirms that a slot's reader has all entries up to an LSN, so that they can be deleted.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -190,7 +191,7 @@ public final class SlotsCommand extends CommandGroup {
     /** Resumes. */
     @Command(
             name = "resume",
-            description = "Ends a pause.",
+            description = "Resumes reading from a paused slot.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -210,7 +211,7 @@ public final class SlotsCommand extends CommandGroup {
     /** Drops. */
     @Command(
             name = "drop",
-            description = "Removes a slot: what only it needed goes.",
+            description = "Removes a slot, and releases the log that it retained.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",

@@ -7,10 +7,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "raid",
         description = {
-            "Keeps files in stripes over the nodes of a cluster, with parity or copies: 1.5 times their size instead of 3 times.",
+            "Stores files in stripes over the nodes of a cluster, with parity or copies.",
             "",
-            "A file belongs to a shard, whose log says where its chunks lie. It can be read as long as no more nodes are lost than its"
-                    + " redundancy allows; 'quorate raid rebuild' writes lost chunks anew.",
+            "A file belongs to a shard, whose log records where its chunks are. It stays readable while no more nodes"
+                    + " are lost than its redundancy allows, and 'quorate raid rebuild' restores lost chunks.",
             "",
             "Redundancy: raid0:K (none), raid1:COPIES, raid10:KxCOPIES, raid5:K+1, raid6:K+2, rs:K+M. K+M nodes are needed, and any M may"
                     + " be lost, as long as the shard and the metadata shard keep a majority of their voters."

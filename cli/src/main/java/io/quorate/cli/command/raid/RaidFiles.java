@@ -77,7 +77,7 @@ final class RaidFiles {
         @Mixin
         private StripeOptions stripes;
 
-        @Option(names = "--replace", description = "Take the place of a file of that name.")
+        @Option(names = "--replace", description = "Replace an existing file of that name.")
         private boolean replace;
 
         /** @param bytes of the content; 0 if that is not known */
@@ -92,9 +92,11 @@ final class RaidFiles {
     @Command(
             name = "put",
             description = {
-                "Stripes a file over nodes: over their zones, and then those that hold the least of the shard's chunks; not over spares.",
+                "Stripes a file over nodes, spreading it over zones and preferring nodes with the fewest chunks. Spares"
+                        + " are not used.",
                 "",
-                "Nobody sees it before all of it is durable. If a node fails meanwhile it is not written, and a file that it was to replace stays."
+                "The file becomes visible once all of it is durable. If a node fails before that, the write fails, and an"
+                        + " existing file of that name stays."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
@@ -136,7 +138,7 @@ final class RaidFiles {
                 paramLabel = "FILE",
                 required = true,
                 converter = Converters.OutputFile.class,
-                description = "Where to write it; what is there is replaced once all of it was read.")
+                description = "The output file. An existing one is replaced only after a complete read.")
         private Path file;
 
         @Override
@@ -169,7 +171,7 @@ final class RaidFiles {
     /** Removes. */
     @Command(
             name = "delete",
-            description = "Removes a striped file. Its chunks go with the next 'quorate raid collect'.",
+            description = "Removes a striped file. The next 'quorate raid collect' deletes its chunks.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -194,9 +196,9 @@ final class RaidFiles {
     @Command(
             name = "convert",
             description = {
-                "Rewrites a striped file in another form, without disturbing its readers.",
+                "Rewrites a striped file with another redundancy or chunk size, while it stays readable.",
                 "",
-                "The old chunks go with the next 'quorate raid collect', so that it needs room for both for a while."
+                "The old chunks take up space until the next 'quorate raid collect'."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",

@@ -24,10 +24,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rebuild",
         description = {
-            "Rebuilds chunks that nodes have lost: on the same node if it is there with an empty disk, else on others.",
+            "Rebuilds lost chunks: on the same node if it has returned with an empty disk, otherwise on other nodes.",
             "",
-            "A node that does not answer may come back with all it had, and is waited for, unless --without names it. One that answers is"
-                    + " emptied by --without, and filled again later; 'quorate nodes chunks NODE none' lasts. What was broken off goes on where it was.",
+            "The chunks of a node that does not answer are rebuilt only if --without names it, because it may return."
+                    + " A live node in --without is emptied but gets chunks again later, unless you run 'quorate nodes chunks"
+                    + " NODE none'. An interrupted rebuild resumes.",
             "",
             "Exits with 7 if some chunks could not be written, or lie on a node that is waited for."
         },
@@ -57,8 +58,9 @@ final class RaidRebuild extends OnObjects implements Callable<Integer> {
             names = "--max-rate",
             paramLabel = "SIZE",
             converter = Converters.Pace.class,
-            description = "What to write a second, though appends get slower by it; 0B for all that it can."
-                    + " Default: it works for a fifth of the time, and leaves the rest to them")
+            description =
+                    "The bytes to write per second, even if that slows appends; 0B for no limit. Default: the rebuild runs for"
+                            + " a fifth of the time")
     private Optional<Long> bytesPerSecond = Optional.empty();
 
     @Override

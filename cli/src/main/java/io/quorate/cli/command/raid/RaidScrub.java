@@ -27,7 +27,7 @@ final class RaidScrub extends OnObjects implements Callable<Integer> {
             paramLabel = "SIZE",
             defaultValue = "0B",
             converter = Converters.Pace.class,
-            description = "What to read a second at most; 0B for no limit. Default: ${DEFAULT-VALUE}")
+            description = "The most bytes to read per second; 0B for no limit. Default: ${DEFAULT-VALUE}")
     private long bytesPerSecond;
 
     @Override

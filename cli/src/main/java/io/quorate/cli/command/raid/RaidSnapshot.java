@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
         description = {
             "Writes a shard's state, as it is at one entry, as a striped file; 'quorate restore --snapshot' makes a new shard of it.",
             "",
-            "Writes go on meanwhile. The file is lost with SHARD: to outlive the shard that it is of, it has to be another one's (--of)."
+            "Writes continue meanwhile. The file belongs to SHARD and is lost with it, so keep a backup in another"
+                    + " shard than its source (--of)."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -23,7 +24,10 @@ import picocli.CommandLine.Option;
             "  quorate raid snapshot backups orders/monday --of orders --redundancy rs:10+4"
         })
 final class RaidSnapshot extends RaidFiles.OnNewFile {
-    @Option(names = "--of", paramLabel = "SHARD", description = "Whose state it is. Default: that of the file's shard.")
+    @Option(
+            names = "--of",
+            paramLabel = "SHARD",
+            description = "The shard whose state is saved. Default: the file's shard.")
     private ShardId of;
 
     @Override

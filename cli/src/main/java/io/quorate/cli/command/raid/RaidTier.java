@@ -14,10 +14,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "tier",
         description = {
-            "Lets the old part of a shard's log lie in stripes instead of copies on all members.",
+            "Stores the older part of a shard's log in stripes, instead of a copy on every member.",
             "",
-            "It concerns the log that slots, standbys or an archive hold back. Who reads it notices nothing; members let go of their copies"
-                    + " with the next checkpoint, once all chunks are durable. The newest segments, of some 64 MiB each, stay as copies."
+            "This applies to the log that slots, standbys or an archive retain, and is transparent to readers. Members"
+                    + " delete their copies at the next checkpoint after all chunks are durable. The newest segments, of about"
+                    + " 64 MiB each, stay as copies."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -36,7 +37,7 @@ final class RaidTier extends OnObjects implements Runnable {
             description = "How much of the newest log stays as copies. Default: ${DEFAULT-VALUE}")
     private long keepBytes;
 
-    @Option(names = "--off", description = "Move no more; what lies in stripes stays there.")
+    @Option(names = "--off", description = "Stop moving segments; those already striped stay so.")
     private boolean off;
 
     @Override

@@ -34,10 +34,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "archive",
         description = {
-            "Keeps a shard's log, and now and then its state, outside of the cluster, to go back to any moment.",
+            "Stores a shard's log and periodic snapshots outside the cluster, for point-in-time restore.",
             "",
-            "The shard's leader writes there what has been committed; nobody waits for that, and nothing is lost while the archive is away:"
-                    + " the log stays in the cluster until it is archived. 'quorate restore' makes a shard of it."
+            "The leader archives committed entries asynchronously. While the archive is unavailable, the cluster"
+                    + " retains the log. 'quorate restore' creates a shard from an archive."
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
@@ -64,9 +64,9 @@ public final class ArchiveCommand extends CommandGroup {
             description = {
                 "Begins to archive a shard.",
                 "",
-                "All nodes of the shard must find a directory under the same path: a network file system. For S3 they take credentials as the"
-                        + " AWS tools do, and the rest from 's3' in their configuration. An archive that is there already goes"
-                        + " on, if it is of this shard. How it comes along is shown by 'quorate standby list'.",
+                "A directory must be shared by all nodes of the shard under the same path. For S3, nodes find credentials"
+                        + " as the AWS tools do, and other settings under 's3' in their configuration. An existing archive of this"
+                        + " shard is continued. 'quorate standby list' shows the progress.",
                 "",
                 "First each voter writes and deletes a small object there. The command is refused if the leader cannot, and warns of"
                         + " other voters that cannot."
@@ -89,7 +89,7 @@ public final class ArchiveCommand extends CommandGroup {
                 defaultValue = "60s",
                 converter = Converters.Time.class,
                 description =
-                        "An entry waits at most this long for others; a bare number is seconds. Default: ${DEFAULT-VALUE}")
+                        "The longest time that an entry waits to be archived; a bare number is seconds. Default: ${DEFAULT-VALUE}")
         private Duration flush;
 
         @Option(
@@ -115,7 +115,8 @@ public final class ArchiveCommand extends CommandGroup {
                 defaultValue = "0",
                 converter = Converters.Room.class,
                 description =
-                        "The shard refuses writes while more of its log is not archived; 0 for any amount. Default: ${DEFAULT-VALUE}")
+                        "The shard refuses writes while more log than this awaits archiving; 0 for no limit. Default:"
+                                + " ${DEFAULT-VALUE}")
         private long maxBacklogBytes;
 
         @Option(
@@ -154,13 +155,13 @@ public final class ArchiveCommand extends CommandGroup {
     /** Stops. */
     @Command(
             name = "stop",
-            description = "Archives a shard no more; what is there stays.",
+            description = "Stops archiving a shard, and keeps the archive.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
             footer = "  quorate archive stop orders --yes")
     static final class Stop extends OnOneShard implements Runnable {
-        @Option(names = "--yes", description = "Do not ask whether what is written from now on may be missing.")
+        @Option(names = "--yes", description = "Do not ask before stopping.")
         private boolean confirmed;
 
         @Override
@@ -232,7 +233,7 @@ public final class ArchiveCommand extends CommandGroup {
     /** Verifies. */
     @Command(
             name = "verify",
-            description = "Reads all of an archive, and checks that it is whole: without restoring it.",
+            description = "Reads a whole archive and checks its integrity, without restoring it.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",

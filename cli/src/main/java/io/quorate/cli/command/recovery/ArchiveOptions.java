@@ -19,7 +19,7 @@ final class ArchiveOptions {
             names = "--key",
             paramLabel = "FILE",
             converter = Converters.ArchiveKeyFile.class,
-            description = "The nodes' archiveKey, where the archive is encrypted. Default: it is not.")
+            description = "The nodes' archiveKey, for an encrypted archive. Default: none.")
     private Bytes key;
 
     @Option(

@@ -32,13 +32,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restore",
         description = {
-            "Makes a new shard of an archive, as the archived one was at its end, at an entry, or at a time; or of a"
-                    + " snapshot that 'quorate raid snapshot' has written.",
+            "Creates a shard from an archive, up to its end, an entry or a time, or from a snapshot that 'quorate raid"
+                    + " snapshot' wrote.",
             "",
-            "The shard takes the place of none: give it another name, or remove the old one first. It begins a life of its own, so that neither"
-                    + " the old shard nor its standbys can be taken for it.",
+            "No shard is overwritten: choose another name, or remove the old shard first. The new shard starts its own"
+                    + " timeline, so it cannot be mistaken for the old shard or its standbys.",
             "",
-            "Refused where the shard exists; --resume goes on with one that an earlier attempt left incomplete."
+            "Refused if the shard exists, unless --resume continues an incomplete restore."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -98,7 +98,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     @Mixin
     private EngineOptions engine;
 
-    @Option(names = "--resume", description = "Go on with a shard that an earlier attempt began.")
+    @Option(names = "--resume", description = "Continue an interrupted restore.")
     private boolean resume;
 
     @Override

@@ -34,8 +34,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Keeps a copy of a shard in another cluster, which can take its place.",
             "",
-            "The leader of the primary sends its log to the leader of the standby, which replicates it in its own group. Writes wait for that"
-                    + " only if you say so: what the standby lacks when the primary is lost, is lost. A standby answers reads that may be a little old.",
+            "The primary's leader sends its log to the standby's leader, which replicates it in its own group. Unless"
+                    + " the standby is attached with --wait, writes that it has not received are lost with the primary. Reads"
+                    + " from a standby may be stale.",
             "",
             "Create the standby in its cluster, attach it in the primary's. --server names the cluster that a command is for."
         },
@@ -65,7 +66,7 @@ public final class StandbyCommand extends CommandGroup {
     @Command(
             name = "create",
             description = {
-                "Creates a shard that takes nothing but what its primary sends; in the standby's cluster.",
+                "Creates a shard that accepts only its primary's log; in the standby's cluster.",
                 "",
                 "A no-op if it exists as a standby already."
             },
@@ -79,7 +80,7 @@ public final class StandbyCommand extends CommandGroup {
                 paramLabel = "NAME",
                 defaultValue = "kv",
                 converter = Converters.Text.class,
-                description = "That of the primary. Default: ${DEFAULT-VALUE}")
+                description = "The primary's application. Default: ${DEFAULT-VALUE}")
         private String application;
 
         @Option(
@@ -117,10 +118,11 @@ public final class StandbyCommand extends CommandGroup {
             description = {
                 "Begins to send a shard's log to a standby; in the primary's cluster.",
                 "",
-                "Where the log does not reach back far enough, the whole state goes first. From then on the log is kept for the standby, also"
-                        + " while that is away: bound it with --max-bytes. This is a replication slot with a target (see 'quorate slots').",
+                "If the log does not reach back far enough, a snapshot is sent first. A replication slot (see 'quorate"
+                        + " slots') then retains the log for the standby, even while it is unreachable; limit that with --max-bytes.",
                 "",
-                "If the standby's nodes have promoteStandbysAfter, it takes the place of this shard by itself once nothing comes for so long."
+                "If the standby's nodes set promoteStandbysAfter, it promotes itself after receiving nothing for that"
+                        + " long."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
@@ -132,8 +134,8 @@ public final class StandbyCommand extends CommandGroup {
                 paramLabel = "ADDRESS",
                 converter = Converters.Addresses.class,
                 description =
-                        "host:port of nodes that serve the standby, separated by commas; http://host:port of where they serve their"
-                                + " pages, for which both clusters need a shippingKey.")
+                        "host:port of the standby's nodes, separated by commas; or their http://host:port, for which both clusters"
+                                + " need a shippingKey.")
         private ShipTarget nodes;
 
         @Option(names = "--as", paramLabel = "SHARD", description = "Name of the standby. Default: that of the shard.")
@@ -159,14 +161,15 @@ public final class StandbyCommand extends CommandGroup {
                 paramLabel = "BYTES",
                 defaultValue = "0",
                 converter = Converters.Room.class,
-                description = "Log that may be kept for it on a member; 0 for any amount. Default: ${DEFAULT-VALUE}")
+                description =
+                        "The most log to retain for the standby on a member; 0 for no limit. Default: ${DEFAULT-VALUE}")
         private long maxBytes;
 
         @Option(
                 names = "--wait",
                 description =
-                        "Acknowledge a write only once the standby has it, too, so that nothing is lost with the primary. Where it is"
-                                + " away, each write waits until its deadline, and names it. Default: writes do not wait.")
+                        "Acknowledge a write only once the standby has it. While the standby is unreachable, each write waits"
+                                + " until its deadline, and its outcome names the standby. Default: writes do not wait.")
         private boolean awaited;
 
         @Mixin
@@ -189,7 +192,7 @@ public final class StandbyCommand extends CommandGroup {
     /** Lists. */
     @Command(
             name = "list",
-            description = "Shows how the standbys of a shard come along, as its leader sees it.",
+            description = "Shows the progress of a shard's standbys, as its leader sees it.",
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
             footerHeading = "%nExamples:%n",
@@ -248,10 +251,10 @@ public final class StandbyCommand extends CommandGroup {
     @Command(
             name = "detach",
             description = {
-                "Sends nothing more to a standby, and keeps no log for it; in the primary's cluster.",
+                "Stops sending to a standby and retaining log for it; in the primary's cluster.",
                 "",
-                "The standby is told, so that it does not take the silence for the primary's end. One that cannot be reached is not: if its nodes"
-                        + " have promoteStandbysAfter, it takes the primary's place."
+                "The standby is notified, so that it does not assume that the primary has failed. If it is unreachable and"
+                        + " its nodes set promoteStandbysAfter, it promotes itself."
             },
             mixinStandardHelpOptions = true,
             optionListHeading = "%nOptions:%n",
@@ -286,11 +289,11 @@ public final class StandbyCommand extends CommandGroup {
             description = {
                 "Makes a standby take the place of its primary; in the standby's cluster.",
                 "",
-                "What the primary has acknowledged and not sent is no part of the shard from then on. To lose nothing, first let the primary"
-                        + " take no more writes ('quorate standby demote', there), and wait until the standby has all.",
+                "Writes that the primary has acknowledged but not sent are lost. To lose none, first run 'quorate standby"
+                        + " demote' in the primary's cluster, and wait until the standby has caught up.",
                 "",
-                "A primary that lives becomes a standby by itself as soon as it hears of it. Until then, whoever is cut off together with it"
-                        + " can still write there, in vain: 'quorate standby rejoin' saves that.",
+                "A running primary becomes a standby when it learns of the promotion. Until then it accepts writes that"
+                        + " the new primary never gets; 'quorate standby rejoin' saves them to a file.",
                 "",
                 "If the standby has an arbiter, that must answer, and the primary is fenced first."
             },
@@ -345,7 +348,7 @@ public final class StandbyCommand extends CommandGroup {
     @Command(
             name = "demote",
             description = {
-                "Lets a primary take no more writes, so that its standby can take its place without a loss; in the primary's cluster.",
+                "Stops writes to a primary, so that its standby can be promoted without loss; in the primary's cluster.",
                 "",
                 "The standby still gets what it lacks. Wait until 'quorate standby list' says that it is 0 entries behind, promote it, and"
                         + " attach this shard to it, which goes on as its standby. To go back, promote this shard.",

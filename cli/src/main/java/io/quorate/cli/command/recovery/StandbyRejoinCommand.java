@@ -38,10 +38,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rejoin",
         description = {
-            "Makes a standby of a former primary that has entries which its successor lacks; in the former primary's cluster.",
+            "Turns a former primary whose log has diverged into a standby; in the former primary's cluster.",
             "",
-            "Saves these entries to a file first, a JSON object a line, and says how many there are: they were acknowledged, perhaps, and are"
-                    + " lost to the shard. Then removes the shard and creates it again as a standby. Attach it to its new primary.",
+            "It first saves the entries that the new primary lacks, one JSON object per line, and counts them; they"
+                    + " may have been acknowledged. It then recreates the shard as a standby, which you attach to the new"
+                    + " primary.",
             "",
             "The two logs are compared to find these entries: a primary that was restored from a backup has some from before the"
                     + " promotion. If the logs cannot be compared, all entries that the standby did not confirm are saved.",

@@ -28,8 +28,8 @@ public final class BatchOptions {
             defaultValue = "0ms",
             converter = Converters.TimeOrNone.class,
             description =
-                    "How long an entry waits for its batch to fill, up to 5s; a bare number is seconds. Fewer requests and better"
-                            + " compression, for as much more lag. Default: ${DEFAULT-VALUE}")
+                    "How long an entry waits for its batch to fill, up to 5s; a bare number is seconds. Waiting saves requests"
+                            + " and improves compression, but adds lag. Default: ${DEFAULT-VALUE}")
     private Duration linger;
 
     public Batching batching() {

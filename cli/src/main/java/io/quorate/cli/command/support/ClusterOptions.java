@@ -63,21 +63,21 @@ public final class ClusterOptions {
             names = "--tls-ca",
             paramLabel = "FILE",
             defaultValue = "${QUORATE_TLS_CA:-" + Option.NULL_VALUE + "}",
-            description = "Speak TLS; who signs for the nodes. Default: QUORATE_TLS_CA")
+            description = "Use TLS, and trust this certificate authority. Default: QUORATE_TLS_CA")
     private Path trusted;
 
     @Option(
             names = "--tls-cert",
             paramLabel = "FILE",
             defaultValue = "${QUORATE_TLS_CERT:-" + Option.NULL_VALUE + "}",
-            description = "Certificate to show. Default: QUORATE_TLS_CERT")
+            description = "The client certificate. Default: QUORATE_TLS_CERT")
     private Path certificate;
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
             defaultValue = "${QUORATE_TLS_KEY:-" + Option.NULL_VALUE + "}",
-            description = "Its key. Default: QUORATE_TLS_KEY")
+            description = "The client's private key. Default: QUORATE_TLS_KEY")
     private Path key;
 
     @Option(

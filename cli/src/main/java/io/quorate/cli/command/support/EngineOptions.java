@@ -17,7 +17,7 @@ public final class EngineOptions {
             paramLabel = "NAME",
             defaultValue = "raft",
             converter = Name.class,
-            description = "The consensus engine: raft, or another that all members have. Default: ${DEFAULT-VALUE}")
+            description = "The replication engine: raft, paxos or gossip. Default: ${DEFAULT-VALUE}")
     private Consensus engine;
 
     @Option(names = "--coding", paramLabel = "K", converter = Converters.Count.class, description = CODING_HELP)

@@ -10,7 +10,8 @@ public final class StripeOptions {
             names = "--redundancy",
             paramLabel = "FORM",
             defaultValue = "raid6:4+2",
-            description = "As 'quorate raid --help' lists them. Default: ${DEFAULT-VALUE}")
+            description =
+                    "raid0:K, raid1:COPIES, raid10:KxCOPIES, raid5:K+1, raid6:K+2 or rs:K+M. Default: ${DEFAULT-VALUE}")
     private Redundancy redundancy;
 
     @Option(
@@ -18,7 +19,7 @@ public final class StripeOptions {
             paramLabel = "SIZE",
             defaultValue = "1MiB",
             converter = Converters.ChunkSize.class,
-            description = "What a node holds of a stripe: 4KiB to 2MiB. Default: ${DEFAULT-VALUE}")
+            description = "The size of each node's part of a stripe: 4KiB to 2MiB. Default: ${DEFAULT-VALUE}")
     private int chunkBytes;
 
     public StripeForm form() {

@@ -22,8 +22,9 @@ public final class WriteOptions {
             paramLabel = "CONCERN",
             converter = ConcernConverter.class,
             description =
-                    "one: on the leader's disk, may still be lost; majority: committed; quorum=N, all: and on the disks of so "
-                            + "many voters; exits with 7 where that did not come about in time. Default: majority; one on a gossip shard")
+                    "When a write is acknowledged. one: on the leader's disk, and may still be lost; majority: committed;"
+                            + " quorum=N, all: committed and on the disks of N or all voters, or exit code 7 if that takes too long."
+                            + " Default: majority; one on a gossip shard")
     private WriteConcern concern;
 
     public KvClient apply(KvClient client) {

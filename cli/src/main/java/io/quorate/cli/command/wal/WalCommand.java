@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "wal",
         description = {
-            "Looks into a log of segment files (*.wal), checks it, and repairs it.",
+            "Inspects, verifies and repairs a log of segment files (*.wal).",
             "",
             "The log must not be in use. Only 'repair' changes anything."
         },

@@ -22,11 +22,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "dump",
         description = {
-            "Prints the entries of a log, one per line: LSN, epoch, time, kind, writer and sequence, and the payload, with what is no text"
-                    + " as \\xNN.",
+            "Prints the entries of a log, one per line: LSN, epoch, time, kind, writer, sequence and payload, with"
+                    + " non-text bytes as \\xNN.",
             "",
-            "With --json, one object with the array 'entries'. It ends with an error where an entry is damaged, behind those that are"
-                    + " intact."
+            "With --json, it prints one object with the array 'entries'. At a damaged entry it fails, after printing"
+                    + " the intact entries before it."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
@@ -52,14 +52,14 @@ final class WalDumpCommand extends WalCommand.OnDirectory implements Callable<In
             names = "--since",
             paramLabel = "TIME",
             converter = Converters.Moment.class,
-            description = "No entries before this time of the log, as 2026-12-18T09:59:00Z. Default: all.")
+            description = "Omit entries before this log time, such as 2026-12-18T09:59:00Z. Default: all.")
     private Instant since;
 
     @Option(
             names = "--until",
             paramLabel = "TIME",
             converter = Converters.Moment.class,
-            description = "None after this time. Default: all.")
+            description = "Omit entries after this time. Default: all.")
     private Instant until;
 
     private int printed;

@@ -22,9 +22,9 @@ import picocli.CommandLine.Option;
             "",
             "Where a replica or a backup has the log, restore it from there instead: nothing is lost then.",
             "",
-            "If all that is damaged lies before the log's checkpoint, only segments go that its user does not need any more. Else the log"
-                    + " ends behind the last intact entry before the damage, and what follows is lost, intact or not. All that is taken"
-                    + " out is kept beside the log, in files that begin with 'cut-'."
+            "If all damage lies before the log's checkpoint, only segments that are no longer needed are removed."
+                    + " Otherwise the log is truncated after the last intact entry before the damage, and all later entries are"
+                    + " lost. Removed data is kept beside the log, in files that begin with 'cut-'."
         },
         mixinStandardHelpOptions = true,
         optionListHeading = "%nOptions:%n",
