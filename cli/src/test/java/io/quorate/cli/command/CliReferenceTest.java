@@ -6,8 +6,12 @@ import io.quorate.cli.manual.ManualPage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,20 +49,46 @@ class CliReferenceTest {
         }
         text.append("\n### Connection options\n\nCommands that show `[CONNECTION]` take these options.\n");
         text.append(table(connectionRows));
-        commands.forEach(command -> describe(command, "###", text));
+        List<String> shared = sharedRows(commands);
+        text.append("\n### Shared arguments\n\nThese apply wherever a command lists them without describing them.\n");
+        text.append(table(shared));
+        commands.forEach(command -> describe(command, "###", shared, text));
 
         PAGE.assertGenerated("commands", text.toString());
     }
 
-    private void describe(CommandSpec command, String heading, StringBuilder text) {
-        List<OptionSpec> options = command.options().stream()
+    /** The rows that several commands have. A label with several meanings is shared only in its most frequent one. */
+    private List<String> sharedRows(List<CommandSpec> commands) {
+        List<String> all =
+                commands.stream().flatMap(CliReferenceTest::rowsBelow).toList();
+        Map<String, String> byLabel = new TreeMap<>();
+        all.stream()
+                .filter(row -> Collections.frequency(all, row) > 1 && !connectionRows.contains(row))
+                .sorted(Comparator.comparingInt(row -> -Collections.frequency(all, row)))
+                .forEach(row -> byLabel.putIfAbsent(row.split("`")[1], row));
+        return List.copyOf(byLabel.values());
+    }
+
+    private static Stream<String> rowsBelow(CommandSpec command) {
+        return Stream.concat(rows(command), subcommands(command).stream().flatMap(CliReferenceTest::rowsBelow));
+    }
+
+    private static Stream<String> rows(CommandSpec command) {
+        return Stream.<ArgSpec>concat(command.positionalParameters().stream(), options(command).stream())
+                .map(CliReferenceTest::row);
+    }
+
+    private static List<OptionSpec> options(CommandSpec command) {
+        return command.options().stream()
                 .filter(option -> !option.hidden())
                 .filter(option -> !UNIVERSAL.contains(option.longestName())
                         || option.arity().max() > 0)
                 .toList();
-        List<String> rows = new ArrayList<>();
-        Stream.<ArgSpec>concat(command.positionalParameters().stream(), options.stream())
-                .forEach(argument -> rows.add(row(argument)));
+    }
+
+    private void describe(CommandSpec command, String heading, List<String> shared, StringBuilder text) {
+        List<OptionSpec> options = options(command);
+        List<String> rows = new ArrayList<>(rows(command).toList());
         boolean connects = rows.containsAll(connectionRows);
         if (connects) {
             rows.removeAll(connectionRows);
@@ -67,8 +97,16 @@ class CliReferenceTest {
         if (!rows.isEmpty() || subcommands(command).isEmpty()) {
             text.append("`%s%s`\n\n".formatted(synopsis(command, options, rows), connects ? " [CONNECTION]" : ""));
         }
+        rows.removeAll(shared);
         text.append(summary(command)).append('\n').append(table(rows));
-        subcommands(command).forEach(subcommand -> describe(subcommand, "####", text));
+        String sharedOptions = options.stream()
+                .filter(option -> shared.contains(row(option)))
+                .map(option -> "`" + label(option) + "`")
+                .collect(Collectors.joining(", "));
+        if (!sharedOptions.isEmpty()) {
+            text.append("\n[Shared options](#shared-arguments): %s.\n".formatted(sharedOptions));
+        }
+        subcommands(command).forEach(subcommand -> describe(subcommand, "####", shared, text));
     }
 
     /** The name, the parameters and the required options; {@code [OPTIONS]} stands for the rest of the rows. */
