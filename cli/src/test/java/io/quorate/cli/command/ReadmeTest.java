@@ -82,7 +82,7 @@ class ReadmeTest {
     @Test
     void measuredNumbersAreThoseOfTheDocumentOnPerformance() throws Exception {
         String section = README.section("## Performance");
-        List<String> figures = Pattern.compile("\\d[\\d,.]*(/s| ms)")
+        List<String> figures = Pattern.compile("\\d[\\d,.]*( ms)?")
                 .matcher(section.substring(section.indexOf("| load |")))
                 .results()
                 .map(MatchResult::group)
