@@ -14,6 +14,10 @@
       <outputDirectory>completion</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
+    <file>
+      <source>${project.basedir}/src/dist/quorate</source>
+      <fileMode>0755</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>
@@ -42,11 +46,16 @@
       <includes>
         <include>LICENSE</include>
         <include>README.md</include>
+        <include>CONTRIBUTING.md</include>
         <include>config/node.yaml</include>
         <include>config/deploy/**</include>
         <include>config/monitoring/**</include>
         <include>config/topologies/**</include>
         <include>docs/**</include>
+        <include>examples/inventory/README.md</include>
+        <include>examples/inventory/node.yaml</include>
+        <include>examples/inventory/pom.xml</include>
+        <include>examples/inventory/src/**</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
