@@ -12,22 +12,25 @@ import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiParameter;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javassist.bytecode.AccessFlag;
 import javassist.bytecode.ClassFile;
 import javassist.bytecode.DuplicateMemberException;
 import javassist.bytecode.MethodInfo;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs that were written for the release still compile and link. {@link ApiSignatures} wrote the baseline. */
+/** Programs that were written for a release still compile and link. {@link ApiSignatures} wrote the baselines. */
 class ApiCompatibilityTest {
-    private static final Path BASELINE = Path.of("src/test/api/ab0d2d4e.jar");
+    private static final Path BASELINES = Path.of("src/test/api");
     private static final String BYTES = "io.quorate.wal.log.Bytes";
     private static final String APPLICATION = "io.quorate.statemachine.app.Application";
     private static final String SHIPPING_CONFIG = "io.quorate.statemachine.ship.ShippingConfig";
@@ -35,23 +38,31 @@ class ApiCompatibilityTest {
     @TempDir
     Path directory;
 
-    @Test
-    void theStableApiHasNoBreakSinceTheRelease() throws IOException {
-        assertThat(breaks(currentClasses()))
-                .as("changes that break programs written for the release; add or deprecate instead")
+    static List<Path> baselines() throws IOException {
+        try (Stream<Path> jars = Files.list(BASELINES)) {
+            return jars.sorted().toList();
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("baselines")
+    void theStableApiHasNoBreakSinceTheRelease(Path baseline) throws IOException {
+        assertThat(breaks(baseline, currentClasses(baseline)))
+                .as("changes that break programs written for %s; add or deprecate instead", baseline)
                 .isEmpty();
     }
 
-    @Test
-    void plantedBreaksAreFoundAndAnAdditionIsNotOne() throws IOException, DuplicateMemberException {
-        Map<String, ClassFile> classes = currentClasses();
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("baselines")
+    void plantedBreaksAreFoundAndAnAdditionIsNotOne(Path baseline) throws IOException, DuplicateMemberException {
+        Map<String, ClassFile> classes = currentClasses(baseline);
         classes.get(BYTES).getMethods().removeIf(method -> method.getName().equals("utf8"));
         addMethod(classes.get(BYTES), "harmless", AccessFlag.PUBLIC | AccessFlag.NATIVE);
         addMethod(classes.get(APPLICATION), "mustImplement", AccessFlag.PUBLIC | AccessFlag.ABSTRACT);
         // This type is internal, but the stable NodeConfig exposes it.
         classes.remove(SHIPPING_CONFIG);
 
-        assertThat(breaks(classes))
+        assertThat(breaks(baseline, classes))
                 .contains(
                         BYTES + ".utf8(java.lang.String): METHOD_REMOVED",
                         APPLICATION + ".mustImplement(): METHOD_ADDED_TO_INTERFACE",
@@ -66,9 +77,9 @@ class ApiCompatibilityTest {
     }
 
     /** Returns this build's version of each baseline class that still exists. */
-    private static Map<String, ClassFile> currentClasses() throws IOException {
+    private static Map<String, ClassFile> currentClasses(Path baseline) throws IOException {
         Map<String, ClassFile> classes = new TreeMap<>();
-        for (String name : ApiSignatures.classNames(BASELINE)) {
+        for (String name : ApiSignatures.classNames(baseline)) {
             try (InputStream in = ClassLoader.getSystemResourceAsStream(ApiSignatures.entryName(name))) {
                 if (in != null) {
                     classes.put(name, ApiSignatures.parse(in));
@@ -78,7 +89,7 @@ class ApiCompatibilityTest {
         return classes;
     }
 
-    private List<String> breaks(Map<String, ClassFile> classes) throws IOException {
+    private List<String> breaks(Path baseline, Map<String, ClassFile> classes) throws IOException {
         Path current = directory.resolve("current.jar");
         ApiSignatures.write(classes.values(), current);
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
@@ -86,12 +97,12 @@ class ApiCompatibilityTest {
         options.setNoAnnotations(true);
         // With one common class path, the old classes would find their supertypes in the new build.
         options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
-        options.setOldClassPath(List.of(BASELINE.toString()));
+        options.setOldClassPath(List.of(baseline.toString()));
         options.setNewClassPath(List.of(current.toString()));
         List<String> breaks = new ArrayList<>();
         new JarArchiveComparator(options)
                 .compare(
-                        new JApiCmpArchive(BASELINE.toFile(), "released"),
+                        new JApiCmpArchive(baseline.toFile(), "released"),
                         new JApiCmpArchive(current.toFile(), "current"))
                 .forEach(type -> collect(type, breaks));
         return breaks;
