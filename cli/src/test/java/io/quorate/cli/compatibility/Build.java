@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 record Build(String name, String classPath) {
     static final String MAIN = "io.quorate.cli.command.Main";
 
-    /** Names a source tree in which the release has been built. */
+    /** With a dot and a commit appended, names a source tree in which that release has been built. */
     private static final String PROPERTY = "quorate.release";
 
     static Build current() {
@@ -26,10 +26,11 @@ record Build(String name, String classPath) {
     /** Returns the build that the system property names, or else builds the commit; either has this module's test classes, too. */
     static Build release(String commit, Path directory) throws IOException, InterruptedException {
         String script = Baselines.DIRECTORY.resolve("release.sh").toString();
-        CommandReply built = finish(List.of("sh", script, System.getProperty(PROPERTY, commit)), directory);
+        String property = PROPERTY + "." + commit;
+        CommandReply built = finish(List.of("sh", script, System.getProperty(property, commit)), directory);
         assertThat(built.status())
                 .withFailMessage(
-                        "There is no build of %s; -D%s=DIRECTORY names one.%n%s", commit, PROPERTY, built.err())
+                        "There is no build of %s; -D%s=DIRECTORY names one.%n%s", commit, property, built.err())
                 .isZero();
         Path testClasses = Path.of("target", "test-classes").toAbsolutePath();
         return new Build("release", built.out().strip() + File.pathSeparator + testClasses);

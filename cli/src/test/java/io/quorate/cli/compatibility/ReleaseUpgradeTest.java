@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -23,14 +24,13 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replaces three node processes of the release by this build, one at a time, while a client of each build writes. After a failure the
+ * Replaces three node processes of a release by this build, one at a time, while a client of each build writes. After a failure the
  * temporary directory stays, with the output of every process.
  */
 @Tag("integration")
 class ReleaseUpgradeTest {
-    private static final String RELEASE = "ab0d2d4e";
     private static final List<String> NODES = List.of("n1", "n2", "n3");
-    private static final List<String> SHARDS = List.of("meta", "orders", "events");
+    private static final String LARGE_ENOUGH_TO_CODE = "0123456789".repeat(10_000);
     private static final int ROUNDS_PER_STAGE = 20;
 
     private final List<Integer> ports = FreePorts.pick(NODES.size());
@@ -38,7 +38,12 @@ class ReleaseUpgradeTest {
             ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     private final Map<String, Process> processes = new HashMap<>();
     private final Build current = Build.current();
+    private final List<String> ledShards = new ArrayList<>(List.of("meta", "orders", "events"));
     private Build release;
+    /** Whether the release has Paxos, gossip and the health monitor. */
+    private boolean allEngines;
+
+    private int engineExchanges;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -49,8 +54,36 @@ class ReleaseUpgradeTest {
     }
 
     @Test
-    void aRollingUpgradeUnderLoadLosesNoAcknowledgedWrite() throws Exception {
-        release = Build.release(RELEASE, directory);
+    void anUpgradeFromRelease01LosesNoAcknowledgedWrite() throws Exception {
+        upgradeUnderLoad("ab0d2d4e");
+    }
+
+    @Test
+    void anUpgradeFromRelease02LosesNoAcknowledgedWriteOnAnyEngine() throws Exception {
+        allEngines = true;
+        upgradeUnderLoad("16f9d549");
+        for (String node : NODES) {
+            run(current, "leader transfer paxos " + node);
+            JsonNode keys = run(current, "kv scan paxos --limit 1000000");
+            assertEveryAcknowledgedWrite(keys, "value");
+            assertThat(Collections.frequency(keys.findValuesAsText("value"), LARGE_ENOUGH_TO_CODE))
+                    .as("coded values on %s", node)
+                    .isEqualTo(engineExchanges);
+        }
+        List<String> written = new ArrayList<>(acknowledged(release));
+        written.addAll(acknowledged(current));
+        Collections.sort(written);
+        for (String address : servers.split(",")) {
+            eventually().untilAsserted(() -> assertThat(
+                            current.run("kv scan gossip --limit 1000000 --server " + address, directory)
+                                    .findValuesAsText("value"))
+                    .as("gossip writes at %s", address)
+                    .isEqualTo(written));
+        }
+    }
+
+    private void upgradeUnderLoad(String commit) throws Exception {
+        release = Build.release(commit, directory);
         startCluster();
         startClient(release);
         startClient(current);
@@ -60,12 +93,12 @@ class ReleaseUpgradeTest {
         upgrade("n1");
         lead("n1");
         exchangeData(release, current, "new-leader");
-        assertOldNodesAreUnknownToTheMonitor();
+        assertHealthOfOldNodes();
         upgrade("n2");
         lead("n3");
         exchangeData(current, release, "old-leader");
         upgrade("n3");
-        for (String shard : SHARDS) {
+        for (String shard : ledShards) {
             run(current, "shards upgrade " + shard);
         }
         awaitProgress();
@@ -101,6 +134,11 @@ class ReleaseUpgradeTest {
         run(release, "shards create orders");
         run(release, "shards create events --application log");
         run(release, "slots create events reader");
+        if (allEngines) {
+            run(release, "shards create paxos --consensus paxos --coding 2");
+            run(release, "shards create gossip --consensus gossip");
+            ledShards.add("paxos");
+        }
     }
 
     private void startNode(Build build, String node) throws IOException {
@@ -109,7 +147,7 @@ class ReleaseUpgradeTest {
     }
 
     private void startClient(Build build) throws IOException {
-        start(build, client(build), SteadyClient.class.getName(), build.name(), servers);
+        start(build, client(build), SteadyClient.class.getName(), build.name(), servers, String.valueOf(allEngines));
     }
 
     private void start(Build build, String name, String mainClass, String... args) throws IOException {
@@ -135,7 +173,7 @@ class ReleaseUpgradeTest {
     }
 
     private void lead(String node) throws Exception {
-        for (String shard : SHARDS) {
+        for (String shard : ledShards) {
             eventually().untilAsserted(() -> run(current, "leader transfer " + shard + " " + node));
         }
         awaitProgress();
@@ -156,12 +194,27 @@ class ReleaseUpgradeTest {
         eventually().untilAsserted(() -> assertThat(
                         run(reader, "nodes list").path("nodes").findValuesAsText("answers"))
                 .containsExactly("true", "true", "true"));
+        if (allEngines) {
+            exchangeOnPaxosAndGossip(writer, reader, shard);
+        }
     }
 
-    private void assertOldNodesAreUnknownToTheMonitor() {
+    /** Concern {@code all} fails unless the replicas of both builds take a coded entry, and a gossip write of each node. */
+    private void exchangeOnPaxosAndGossip(Build writer, Build reader, String key) throws Exception {
+        run(writer, "kv put paxos " + key + " " + LARGE_ENOUGH_TO_CODE + " --concern all");
+        for (String address : servers.split(",")) {
+            current.run("crdt counter gossip counter --concern all --server " + address, directory);
+        }
+        engineExchanges++;
+        assertThat(run(reader, "kv get gossip counter").path("counter").asInt())
+                .isEqualTo(engineExchanges * NODES.size());
+    }
+
+    private void assertHealthOfOldNodes() {
+        String old = allEngines ? "NONE" : "NO_MONITOR";
         eventually().untilAsserted(() -> assertThat(
                         run(current, "status").at("/health/nodes").findValuesAsText("cause"))
-                .containsExactly("NONE", "NO_MONITOR", "NO_MONITOR"));
+                .containsExactly("NONE", old, old));
     }
 
     private void awaitHealthy(Build build) {

@@ -5,6 +5,7 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 final class SteadyClient {
     private SteadyClient() {}
 
-    /** Takes a name and the addresses of the nodes. */
+    /** Takes a name, the addresses of the nodes, and whether to put each key into the shards paxos and gossip, too. */
     public static void main(String[] args) {
         CompletableFuture<Void> stop = CompletableFuture.runAsync(SteadyClient::awaitEndOfInput);
         ClientConfig config = ClientConfig.of(args[1].split(",")).withTimeout(Duration.ofMinutes(2));
@@ -38,7 +39,25 @@ final class SteadyClient {
                 if (!(outcome instanceof AppendOutcome.Committed) || !read.equals(Optional.of(text))) {
                     throw new IllegalStateException(text.utf8() + ": append " + outcome + ", read " + read);
                 }
+                if (Boolean.parseBoolean(args[2])) {
+                    KvClient.of(client.shard(new ShardId("paxos"))).put(text, text);
+                    putUntilAcknowledged(KvClient.of(client.shard(new ShardId("gossip"))), text);
+                }
                 System.out.println(text.utf8());
+            }
+        }
+    }
+
+    /** The client does not repeat a gossip write whose answer was lost, as it may be when a node stops. */
+    private static void putUntilAcknowledged(KvClient gossip, Bytes text) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                gossip.put(text, text);
+                return;
+            } catch (KvWriteException e) {
+                if (!e.mayHaveHappened() || attempt == 5) {
+                    throw e;
+                }
             }
         }
     }
