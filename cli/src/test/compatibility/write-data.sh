@@ -1,5 +1,5 @@
 #!/bin/sh
-# Lets an earlier build write a fixture for StoredDataTest: NAME/data.zip and NAME/checks.txt, beside this script.
+# Lets an earlier build write a fixture for StoredDataTest: NAME/data.zip and NAME/checks.txt, beside this script. It needs faketime.
 #
 #   write-data.sh NAME [BUILD]    BUILD is what release.sh takes; by default the commit NAME
 set -eu
@@ -11,4 +11,19 @@ if [ -e "$here/$name/data.zip" ]; then
     exit 2
 fi
 jar=$(sh "$here/release.sh" "${2:-$name}")
-exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -cp "$jar" "$here/WriteData.java" "$here/$name"
+bin=${JAVA_HOME:+$JAVA_HOME/bin/}
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# The nodes need the merge function on their class path, and the application in a jar of its own.
+tests=$here/../java/io/quorate/cli/compatibility
+"${bin}javac" --release 17 -proc:none -cp "$jar" -d "$work/writer" "$here"/writer/*.java "$tests/LetterUnion.java" "$tests/LogDigest.java"
+mkdir -p "$work/tally/META-INF/services" "$work/tally/fixture"
+mv "$work/writer/fixture/Tally.class" "$work/tally/fixture/"
+echo fixture.Tally >"$work/tally/META-INF/services/io.quorate.statemachine.app.Application"
+"${bin}jar" --create --no-manifest --file "$work/tally.jar" -C "$work/tally" .
+
+# A gossip replica refuses writes while its clock is earlier than its data. Backdated data also passes where the clock is wrong.
+FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 faketime -m -f -3y \
+    "${bin}java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jar:$work/writer:$here/../resources" \
+    fixture.WriteData "$here/$name" "$work/tally.jar"

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * ~ COMMAND    the same, but it is repeated until it does
  * = FILE FILE  must have the same content
  * + DIRECTORY  holds a segmented log, to which an entry is appended
+ * % LOG        must have the digest on the next line (see {@link LogDigest})
  * </pre>
  *
  * <p>{@code @} stands for the directory of the unpacked data.
@@ -60,6 +61,7 @@ class StoredDataTest {
                     case '~' -> awaitAnswer(context, text, lines.next());
                     case '=' -> assertSameContent(context, text.split(" "));
                     case '+' -> append(path(text));
+                    case '%' -> assertThat(LogDigest.of(text)).as("%s", context).isEqualTo(lines.next());
                     default -> throw new IllegalArgumentException(checks + " has an unknown kind of line: " + line);
                 }
             }

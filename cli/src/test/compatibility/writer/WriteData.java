@@ -1,7 +1,10 @@
+package fixture;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.Main;
+import io.quorate.cli.compatibility.LogDigest;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.topology.ClusterId;
@@ -24,7 +27,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -38,25 +43,28 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Writes a fixture with the build on the class path; write-data.sh starts it. It fills two clusters, kills their nodes and packs what
+ * Writes a fixture with the build on the class path; write-data.sh starts it. It fills three clusters, kills their nodes and packs what
  * is on disk. Then it starts the same build on those files, and records its answers as the checks that later builds must pass.
  *
  * <p>Nodes store addresses and the paths of archives, so both are fixed. DataFixture has the same values, and says why these.
  */
 public final class WriteData {
     private static final Path ROOT = Path.of("/tmp/quorate-fixture");
-    private static final List<String> NODES = List.of("n1", "n2", "n3", "s1");
-    private static final String PRIMARY = "127.0.0.1:7431,127.0.0.1:7432,127.0.0.1:7433";
-    private static final String SECOND = "127.0.0.1:7434";
-    private static final String A = " --server " + PRIMARY;
-    private static final String B = " --server " + SECOND;
+    private static final List<String> NODES = List.of("n1", "n2", "n3", "s1", "r1");
+    static final String PRIMARY = "127.0.0.1:7431,127.0.0.1:7432,127.0.0.1:7433";
+    static final String SECOND = "127.0.0.1:7434";
+    static final String A = " --server " + PRIMARY;
+    static final String B = " --server " + SECOND;
     private static final String KEY = " --key @/archive.key";
     private static final String EVENTUAL = " --consistency eventual";
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final List<Process> processes = new ArrayList<>();
+    private final Map<String, Process> processes = new HashMap<>();
     private final List<String> checks = new ArrayList<>();
+    private final EngineData engines = new EngineData(this);
+    private final OperationsData operations = new OperationsData(this);
 
+    /** Takes the directory to write and the jar of {@link Tally}. */
     public static void main(String[] args) throws Exception {
         Path target = Files.createDirectories(Path.of(args[0]));
         Files.createDirectory(ROOT); // fails while a test or another run uses it
@@ -64,39 +72,75 @@ public final class WriteData {
         try {
             writeFiles();
             writeSegmentedLog();
-            writer.startNodes();
+            Files.copy(Path.of(args[1]), ROOT.resolve("tally.jar"));
+            writer.startElsewhereAndMove();
+            writer.operations.failOver();
+            writer.operations.recover();
             writer.fill();
+            writer.engines.fill();
+            writer.operations.fill();
             writer.killNodes();
             pack(ROOT.resolveSibling(ROOT.getFileName() + ".zip"));
             writer.startNodes();
             writer.recordReads();
+            writer.engines.recordReads();
+            writer.operations.recordReads();
             writer.recordRestores();
             writer.recordWrites();
+            writer.engines.recordWrites();
+            writer.operations.recordWrites();
             Files.write(target.resolve("checks.txt"), writer.checks);
             Files.move(ROOT.resolveSibling(ROOT.getFileName() + ".zip"), target.resolve("data.zip"));
         } finally {
             writer.killNodes();
-            try (Stream<Path> files = Files.walk(ROOT)) {
-                files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-            }
+            delete(ROOT);
         }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+        }
+    }
+
+    static void configure(String node, int port, String more) throws IOException {
+        Files.writeString(ROOT.resolve(node + ".yaml"), """
+                node: %1$s
+                listen: 127.0.0.1:%2$d
+                dataDirectory: %1$s
+                applications: [tally.jar]
+                memory: 32MiB
+                preset: many-shards
+                drain: 1s
+                checkpoint:
+                  interval: 1h
+                %3$s""".formatted(node, port, more));
+    }
+
+    private static void configurePrimary(int firstPort, String more) throws IOException {
+        for (int i = 0; i < 3; i++) {
+            configure(NODES.get(i), firstPort + i, more);
+        }
+    }
+
+    /** The first cluster moves to other ports. Its files end without seeds, so its nodes need their address books to find each other. */
+    private void startElsewhereAndMove() throws IOException {
+        String former = "127.0.0.1:7441,127.0.0.1:7442,127.0.0.1:7443";
+        configurePrimary(7441, "");
+        start("n1", "n2", "n3");
+        await("init --server " + former, answer -> true);
+        engines.createAndWriteConflicts(former);
+        configurePrimary(7431, "seeds: [" + PRIMARY + "]\n");
+        startNodes();
+        await("status" + A, answer -> true);
+        configurePrimary(7431, "");
     }
 
     private static void writeFiles() throws IOException {
         Files.writeString(ROOT.resolve("archive.key"), "0123456789abcdef".repeat(4) + "\n");
-        for (int i = 0; i < NODES.size(); i++) {
-            String node = NODES.get(i);
-            Files.writeString(ROOT.resolve(node + ".yaml"), """
-                    node: %1$s
-                    listen: 127.0.0.1:%2$d
-                    dataDirectory: %1$s
-                    memory: 32MiB
-                    preset: many-shards
-                    drain: 1s
-                    checkpoint:
-                      interval: 1h
-                    %3$s""".formatted(node, 7431 + i, node.equals("s1") ? "archiveKey: archive.key\n" : ""));
-        }
+        configure("s1", 7434, "archiveKey: archive.key\n");
+        configure("r1", 7435, "");
+        Files.writeString(ROOT.resolve("large.txt"), "large enough to be coded. ".repeat(4000));
         Files.writeString(ROOT.resolve("topology.yaml"), """
                 nodes: {n1: east/rack-a, n2: east/rack-b, n3: west/rack-a}
                 shards:
@@ -135,7 +179,6 @@ public final class WriteData {
 
     /** The first round of writes is in the checkpoints, the second only in the Raft logs. */
     private void fill() throws IOException {
-        await("init" + A, answer -> true);
         await("init --voters 1" + B, answer -> true);
         run("shards create orders" + A);
         run("shards create events --application log" + A);
@@ -183,6 +226,7 @@ public final class WriteData {
             kv.put(Bytes.wrap(new byte[] {0, -1, (byte) round.length()}), Bytes.wrap(new byte[] {-2, 0, -128}));
             kv.delete(Bytes.utf8("first-" + round.length()));
             kv.compareAndSet(Bytes.utf8(round + "-0"), Optional.of(Bytes.utf8("value 0")), Optional.of(Bytes.utf8("swapped")));
+            kv.compareAndSet(Bytes.utf8(round + "-1"), Optional.empty(), Optional.of(Bytes.utf8("not swapped")));
         }
         run("kv put users alice-" + round + " 1" + A);
         run("log append events --input @/" + round + ".txt" + A);
@@ -286,20 +330,26 @@ public final class WriteData {
         check("kv get orders promoted" + B, "key", "value");
     }
 
-    private void section(String title) {
+    void section(String title) {
         checks.add("# " + title);
     }
 
     /** Records a command that is run once, with the named fields of its answer: all of them if none is named, none for "-". */
-    private void check(String command, String... fields) {
+    void check(String command, String... fields) {
         checks.add("$ " + command);
         checks.add(only(Set.of(fields), run(command)).toString());
     }
 
     /** Records a command that is repeated until it gives this answer. */
-    private void poll(String command, String... fields) {
+    void poll(String command, String... fields) {
         checks.add("~ " + command);
         checks.add(only(Set.of(fields), await(command, answer -> true)).toString());
+    }
+
+    /** Records the digest of a log; the line is what {@link LogDigest} takes. */
+    void digest(String line) {
+        checks.add("% " + line);
+        checks.add(LogDigest.of(line));
     }
 
     /** Removes the other fields, and the objects and arrays in which nothing is left. */
@@ -319,12 +369,12 @@ public final class WriteData {
         return node;
     }
 
-    private static JsonNode run(String command) {
+    static JsonNode run(String command) {
         StringWriter out = new StringWriter();
         String line = command + " --json" + (command.contains("--server") ? " --timeout 60s" : "");
-        int status = Main.commandLine(new PrintWriter(out, true), new PrintWriter(System.err, true))
-                .execute(line.replace("@", ROOT.toString()).split(" "));
-        System.err.println(command);
+        String[] arguments = line.replace("@", ROOT.toString()).split(" ");
+        int status = Main.commandLineFor(arguments).setOut(new PrintWriter(out, true)).execute(arguments);
+        System.err.println(command + ": " + out.toString().strip());
         if (status != 0) {
             throw new IllegalStateException(command + " exited with " + status + ": " + out);
         }
@@ -335,9 +385,9 @@ public final class WriteData {
         }
     }
 
-    private static JsonNode await(String command, Predicate<JsonNode> done) {
+    static JsonNode await(String command, Predicate<JsonNode> done) {
         IllegalStateException last = null;
-        for (int attempt = 0; attempt < 300; attempt++) {
+        for (int attempt = 0; attempt < 60; attempt++) {
             try {
                 JsonNode answer = run(command);
                 if (done.test(answer)) {
@@ -346,17 +396,22 @@ public final class WriteData {
             } catch (IllegalStateException e) {
                 last = e;
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2000));
         }
         throw new IllegalStateException(command + " did not give the expected answer", last);
     }
 
     private void startNodes() throws IOException {
+        start(NODES.toArray(String[]::new));
+    }
+
+    void start(String... nodes) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String jar = System.getProperty("java.class.path");
-        for (String node : NODES) {
+        String classPath = System.getProperty("java.class.path");
+        for (String node : nodes) {
             String config = ROOT.resolve(node + ".yaml").toString();
-            processes.add(new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-jar", jar, "node", "--config", config, "--end-with-parent")
+            processes.put(node, new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath,
+                            Main.class.getName(), "node", "--config", config, "--end-with-parent")
                     .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start());
@@ -365,9 +420,19 @@ public final class WriteData {
 
     /** Kills them, since an orderly stop may write a checkpoint and leave nothing to replay. */
     private void killNodes() {
-        processes.forEach(Process::destroyForcibly);
-        processes.forEach(process -> process.onExit().join());
-        processes.clear();
+        kill(processes.keySet().toArray(String[]::new));
+    }
+
+    void kill(String... nodes) {
+        Stream.of(nodes).map(processes::get).forEach(Process::destroyForcibly);
+        Stream.of(nodes).map(processes::remove).forEach(process -> process.onExit().join());
+    }
+
+    /** Kills a node and deletes its files. */
+    void destroy(String node) throws IOException {
+        kill(node);
+        delete(ROOT.resolve(node));
+        delete(ROOT.resolve(node + ".yaml"));
     }
 
     private static void pack(Path zip) throws IOException {
