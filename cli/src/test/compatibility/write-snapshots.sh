@@ -1,6 +1,6 @@
 #!/bin/sh
-# Records what an earlier build offers to scripts, for InterfaceTest: NAME/commands.txt, answers.txt and benchmarks.txt, beside
-# this script. It runs the scenarios of this tree on that build. A file that exists is left alone.
+# Records what an earlier build offers to scripts, for InterfaceTest: NAME/commands.txt, answers.txt, operations.txt and benchmarks.txt,
+# beside this script. It runs the scenarios of this tree on that build. A file that exists is left alone.
 #
 #   write-snapshots.sh NAME [BUILD]    BUILD is what release.sh takes; by default the commit NAME
 set -eu
@@ -15,11 +15,7 @@ trap 'rm -rf "$work"' EXIT
 # shellcheck disable=SC2086 # QUORATE_MVN may hold options
 ${QUORATE_MVN:-mvn} -B -q -f "$cli/../pom.xml" -pl cli -am test-compile dependency:build-classpath \
     -DincludeGroupIds=org.assertj,org.awaitility,org.hamcrest -Dmdep.outputFile="$work/libraries"
-# The scenarios name exit codes by an enum that the first release has in another package.
-support=io/quorate/cli/command/support
-mkdir -p "$work/fallback/$support"
-cp "$cli/target/classes/$support/ExitCode.class" "$work/fallback/$support/"
-classes=$jar:$work/fallback:$cli/target/test-classes:$(cat "$work/libraries")
+classes=$jar:$cli/target/test-classes:$(cat "$work/libraries")
 
 # Runs a scenario several times, and keeps the lines that all runs have.
 record() {
@@ -34,4 +30,5 @@ record() {
 
 record commands.txt 1
 record answers.txt 3
+record operations.txt 3
 record benchmarks.txt 1

@@ -17,8 +17,11 @@ record CommandReply(int status, String out, String err) {
     static CommandReply of(String line, Path directory) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int status = Main.commandLine(new PrintWriter(out, true), new PrintWriter(err, true))
-                .execute(arguments(line, directory));
+        String[] arguments = arguments(line, directory);
+        int status = Main.commandLineFor(arguments)
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(arguments);
         return new CommandReply(status, out.toString(), err.toString());
     }
 

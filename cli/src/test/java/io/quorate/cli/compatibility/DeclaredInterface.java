@@ -25,6 +25,8 @@ final class DeclaredInterface {
     private static final Pattern KNOWN_KEYS =
             Pattern.compile("unknown key '(\\S*)" + UNKNOWN + "'[^:\\n]*: ([\\w, -]+)");
 
+    private static final String NODE = "node: n1, listen: '127.0.0.1:7001', dataDirectory: n1, ";
+    private static final String ACCESS_FILE = "{?, certificates: {?}, tokens: [{?}]}";
     private static final String NODE_FILE = "{?, tls: {?}, s3: {?}, limits: {?}, checkpoint: {?}}";
     private static final String TOPOLOGY_FILE = "{?, shards: {shard: {?}}, routes: {route: {?, ranges: [{?}]}}}";
 
@@ -44,17 +46,33 @@ final class DeclaredInterface {
         }
         addKeys(snapshot, "node", NODE_FILE, "node --check --config", directory);
         addKeys(snapshot, "topology", TOPOLOGY_FILE, "topology validate", directory);
-        for (String preset : List.of("lan", "many-shards")) {
-            Files.writeString(
-                    directory.resolve("preset.yaml"),
-                    "{node: n1, listen: '127.0.0.1:7001', dataDirectory: n1, preset: " + preset + "}");
-            if (CommandReply.of("node --check --config @/preset.yaml", directory)
-                            .status()
-                    == 0) {
-                snapshot.add("key node: preset takes " + preset);
+        addValues(snapshot, "preset", List.of("lan", "many-shards"), directory);
+        addValues(snapshot, "membership", List.of("lan", "wan"), directory);
+        addAccessKeys(snapshot, directory);
+        return snapshot;
+    }
+
+    private static void addValues(Snapshot snapshot, String key, List<String> values, Path directory)
+            throws IOException {
+        for (String value : values) {
+            Files.writeString(directory.resolve("value.yaml"), "{" + NODE + key + ": " + value + "}");
+            if (CommandReply.of("node --check --config @/value.yaml", directory).status() == 0) {
+                snapshot.add("key node: " + key + " takes " + value);
             }
         }
-        return snapshot;
+    }
+
+    /** The access file is read only through the file of a node that has mutual TLS. */
+    private static void addAccessKeys(Snapshot snapshot, Path directory) throws IOException {
+        CommandReply.of("certs init @/certs --nodes n1", directory);
+        Files.writeString(directory.resolve("access.yaml"), ACCESS_FILE.replace("?", UNKNOWN + ": 1"));
+        String tls = "tls: {certificate: certs/n1.crt, key: certs/n1.key, ca: certs/ca.crt}";
+        addKeys(
+                snapshot,
+                "access",
+                "{" + NODE + tls + ", accessFile: access.yaml}",
+                "node --check --config",
+                directory);
     }
 
     /** Adds a command and its subcommands, under each of their names. */

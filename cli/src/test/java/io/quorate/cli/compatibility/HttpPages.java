@@ -51,6 +51,17 @@ final class HttpPages {
         }
     }
 
+    /** Leaves out the metrics of libraries, some of which exist only after an election or a garbage collection. */
+    void addOwnMetrics() throws IOException, InterruptedException {
+        for (String address : addresses) {
+            send(address, "GET", "/metrics")
+                    .body()
+                    .lines()
+                    .filter(line -> line.startsWith("quorate_") || line.startsWith("# TYPE quorate_"))
+                    .forEach(snapshot::addMetrics);
+        }
+    }
+
     /** The leader of a shard with striped files registers these at its next periodic check. */
     private boolean hasStripeMetrics() throws IOException, InterruptedException {
         for (String address : addresses) {

@@ -26,6 +26,11 @@ class InterfaceTest {
     }
 
     @Test
+    void theHttpApiAndTheAnswersOfEnginesFailoverAndRecoveryStay() throws IOException, InterruptedException {
+        assertNoBreak("operations.txt", OperationsScenario.take(directory));
+    }
+
+    @Test
     @Tag("integration")
     void jsonFieldsOfBenchmarksAndDemonstrationsStay() throws IOException {
         assertNoBreak("benchmarks.txt", ProcessScenario.take(directory));

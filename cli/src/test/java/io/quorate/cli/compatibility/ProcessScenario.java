@@ -28,21 +28,38 @@ final class ProcessScenario {
                         + SMALL);
         cli.run("demo --input @/input --directory @/demo --timeout 10m");
         cli.run("demo raid --input @/input --directory @/demo-raid --timeout 10m");
+        cli.run("bench append --consensus raft,paxos" + BRIEF);
+        cli.run(
+                "bench compare --systems paxos --state-machines rocksdb --cold 1s --duration 1s --transfers 1 --kills 1 --kill-interval 1s"
+                        + SMALL);
+        cli.run("bench growth --consensus paxos --keys 100 --warmup 0s --duration 1s" + SMALL);
+        cli.run("bench idle --consensus paxos --shards 1 --settle 0s --duration 1s" + SMALL);
+        cli.run("bench gossip --entries 1000 --duration 1s" + SMALL);
+        cli.run("demo --consensus gossip --input @/input --directory @/demo-gossip --timeout 10m");
+        cli.run("demo failover --directory @/demo-failover --timeout 10m");
         addRunningNode(snapshot, directory);
+        addRunning(snapshot, "dev", "--directory @/dev", directory);
         return snapshot;
     }
 
     private static void addRunningNode(Snapshot snapshot, Path directory) throws IOException {
         String listen = "127.0.0.1:" + FreePorts.pick(1).get(0);
         Files.writeString(directory.resolve("n1.yaml"), "{node: n1, listen: '" + listen + "', dataDirectory: n1}");
-        Path out = directory.resolve("n1.out");
-        String[] arguments = CommandReply.arguments("node --config @/n1.yaml --end-with-parent", directory);
-        Process node = Build.current().start(out, directory.resolve("n1.log"), Build.MAIN, arguments);
+        addRunning(snapshot, "node", "--config @/n1.yaml --end-with-parent", directory);
+    }
+
+    /** Adds the answer of a command that keeps running after it has printed one. */
+    private static void addRunning(Snapshot snapshot, String command, String options, Path directory)
+            throws IOException {
+        Path out = directory.resolve(command + ".out");
+        String[] arguments = CommandReply.arguments(command + " " + options, directory);
+        Process process = Build.current().start(out, directory.resolve(command + ".log"), Build.MAIN, arguments);
         try {
             Recorder.eventually().until(() -> Files.readString(out).endsWith("\n"));
-            snapshot.addJson("quorate node", CommandReply.parse(Files.readString(out)));
+            snapshot.addJson("quorate " + command, CommandReply.parse(Files.readString(out)));
         } finally {
-            node.destroyForcibly().onExit().join();
+            process.destroy();
+            process.onExit().join();
         }
     }
 }

@@ -24,7 +24,10 @@ final class RunningNodes implements AutoCloseable {
     }
 
     void start(List<String> names) {
-        ApplicationCatalog applications = ApplicationCatalog.of(List.of(KvApplication::new, LogApplication::new));
+        start(names, ApplicationCatalog.of(List.of(KvApplication::new, LogApplication::new)));
+    }
+
+    void start(List<String> names, ApplicationCatalog applications) {
         inParallel(names, name -> {
             try {
                 running.put(name, NodeDaemon.start(ConfigFile.read(directory.resolve(name + ".yaml")), applications));

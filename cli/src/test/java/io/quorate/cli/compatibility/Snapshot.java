@@ -14,8 +14,10 @@ import java.util.stream.Stream;
  * that an addition adds lines and a removal or a renaming takes one away.
  */
 final class Snapshot {
-    /** The only kind of line that restricts the user: for an existing command, a new one is a break and a missing one is none. */
+    /** The only kind of line that restricts the user: for an existing command or request, a new one is a break and a missing one is none. */
     static final String REQUIRED = "required ";
+
+    static final String OPENAPI = "openapi ";
 
     /** Names of nodes, peers and addresses, where they are the keys of an object. */
     private static final Pattern CHOSEN_KEY = Pattern.compile("n\\d(\\.\\p{XDigit}+)?|127\\.0\\.0\\.1:\\d+");
@@ -76,8 +78,12 @@ final class Snapshot {
                 .map(line -> "removed or changed: " + line);
         Stream<String> required = lines.stream()
                 .filter(line -> line.startsWith(REQUIRED) && !recorded.contains(line))
-                .filter(line -> recorded.contains("command " + line.substring(REQUIRED.length(), line.indexOf(':'))))
+                .filter(line -> existed(line.substring(REQUIRED.length(), line.indexOf(':')), recorded))
                 .map(line -> "newly " + line);
         return Stream.concat(removed, required).toList();
+    }
+
+    private static boolean existed(String subject, Collection<String> recorded) {
+        return recorded.contains("command " + subject) || recorded.contains(OPENAPI + subject);
     }
 }

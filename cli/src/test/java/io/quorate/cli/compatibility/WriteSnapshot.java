@@ -23,6 +23,7 @@ final class WriteSnapshot {
                 switch (file.getFileName().toString()) {
                     case "commands.txt" -> DeclaredInterface.take(Path.of(args[1]), directory);
                     case "answers.txt" -> ClusterScenario.take(directory);
+                    case "operations.txt" -> OperationsScenario.take(directory);
                     case "benchmarks.txt" -> ProcessScenario.take(directory);
                     default -> throw new IllegalArgumentException("no snapshot is named " + file.getFileName());
                 };

@@ -1,0 +1,121 @@
+package io.quorate.cli.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+
+/** Calls the routes of the HTTP API on the cluster of {@link OperationsScenario}, and adds their answers to its snapshot. */
+final class HttpScenario {
+    private final HttpClient client = HttpClient.newHttpClient();
+    private final Snapshot snapshot;
+    private final String address;
+
+    HttpScenario(Snapshot snapshot, String address) {
+        this.snapshot = snapshot;
+        this.address = address;
+    }
+
+    void shards() {
+        call(201, "POST /shards", "{'name': 'web', 'engine': 'paxos', 'nodes': ['n1']}");
+        call(200, "POST /shards", "{'name': 'web', 'engine': 'paxos', 'nodes': ['n1']}");
+        call(400, "POST /shards", "{}");
+        call(200, "POST /replication/replicas", "{'shard': 'web', 'node': 'n2', 'role': 'voter'}");
+        call(200, "POST /replication/failover", "{'shard': 'web', 'node': 'n2'}");
+        call(200, "DELETE /replication/replicas?shard=web&node=n1", "");
+        call(201, "POST /shards/web/slots", "{'name': 'reader', 'maxBytes': 1000000}");
+        call(200, "PATCH /shards/web/slots/reader", "{'paused': true}");
+        call(200, "GET /shards/web/slots", "");
+        call(200, "DELETE /shards/web/slots/reader?confirm=true", "");
+        call(204, "DELETE /shards/web?confirm=true", "");
+        call(404, "GET /shards/absent", "");
+    }
+
+    void keys() {
+        for (String keys : List.of("/shards/orders/keys", "/shards/restored/keys")) {
+            call(200, "PUT " + keys + "/web/a?concern=all", "1");
+            call(200, "PUT " + keys + "/d2ViL2I?encoding=base64url&concern=all", "2");
+            call(200, "GET " + keys + "/web/a", "");
+            call(200, "GET " + keys + "?prefix=web/&limit=1", "");
+            call(200, "DELETE " + keys + "/web/a", "");
+            call(404, "GET " + keys + "/absent", "");
+        }
+        call(412, "PUT /shards/orders/keys/web/b", "3", "If-None-Match", "*");
+        call(412, "DELETE /shards/orders/keys/web/b", "", "If-Match", "\"1\"");
+    }
+
+    void planner() {
+        call(200, "PATCH /planner", "{'replaceAfterMillis': 3600000}");
+        for (String path : List.of("/planner/spares/n3", "/planner/maintenance/n3")) {
+            call(200, "PUT " + path, "");
+            call(200, "DELETE " + path, "");
+        }
+        List.of("/planner", "/planner/plan", "/planner/history").forEach(path -> call(200, "GET " + path, ""));
+    }
+
+    /** The node caches these views, and the health monitor fills them in over time, so each is read once it is complete. */
+    void views() {
+        OpenApiFacts.add(
+                snapshot, CommandReply.parse(send("GET /openapi.json", "").body()));
+        Recorder.eventually().untilAsserted(() -> {
+            JsonNode topology =
+                    CommandReply.parse(send("GET /replication/topology", "").body());
+            assertThat(topology.at("/health/state").asText()).as("%s", topology).isEqualTo("healthy");
+            assertThat(topology.path("shards").findValuesAsText("health")).containsOnly("healthy");
+            assertThat(topology.path("history")).isNotEmpty();
+            assertThat(topology.path("standbys").findValues("lagMillis")).isNotEmpty();
+            snapshot.addJson("GET /api/v1/replication/topology", topology);
+        });
+        List.of("/replication/health", "/shards", "/shards/orders").forEach(path -> call(200, "GET " + path, ""));
+    }
+
+    /** The path is {@code promote} or {@code demote}. */
+    void switchOver(String path) {
+        call(200, "POST /replication/" + path, "{'shard': 'orders', 'confirm': true}");
+    }
+
+    private void call(int status, String line, String body, String... headers) {
+        // These two statuses promise that nothing changed, and ask the caller to try again.
+        HttpResponse<String> response = Recorder.eventually()
+                .alias(line)
+                .until(
+                        () -> send(line, body, headers),
+                        answer -> answer.statusCode() != 429 && answer.statusCode() != 503);
+        assertThat(response.statusCode())
+                .as("status of %s: %s", line, response.body())
+                .isEqualTo(status);
+        String name = line.replace(" ", " /api/v1") + " " + status;
+        String type = response.headers().firstValue("Content-Type").orElse("no content");
+        snapshot.add("route " + name + ": " + type);
+        for (String header : List.of("ETag", "Quorate-Siblings")) {
+            response.headers()
+                    .firstValue(header)
+                    .ifPresent(value -> snapshot.add("route " + name + ": header " + header));
+        }
+        if (type.contains("json")) {
+            JsonNode json = CommandReply.parse(response.body());
+            snapshot.addJson(name, json);
+            if (json.has("code")) {
+                snapshot.add("route " + name + ": code " + json.path("code"));
+            }
+        }
+    }
+
+    private HttpResponse<String> send(String line, String body, String... headers) {
+        String[] words = line.split(" ");
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address + "/api/v1" + words[1]))
+                .method(words[0], HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
+        if (body.startsWith("{")) {
+            request.header("Content-Type", "application/json");
+        }
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        return client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .join();
+    }
+}
