@@ -24,6 +24,7 @@ import io.quorate.cli.command.raid.RaidCommand;
 import io.quorate.cli.command.recovery.ArchiveCommand;
 import io.quorate.cli.command.recovery.RecoverCommand;
 import io.quorate.cli.command.recovery.RestoreCommand;
+import io.quorate.cli.command.recovery.SalvageCommand;
 import io.quorate.cli.command.recovery.StandbyCommand;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.wal.WalCommand;
@@ -78,6 +79,7 @@ final class QuorateCommand extends CommandGroup {
             ArchiveCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,
+            SalvageCommand.class,
             RaidCommand.class,
             WalCommand.class,
             DevCommand.class,

@@ -11,6 +11,7 @@ import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -63,6 +64,10 @@ final class MovableNodes implements AutoCloseable {
 
     String address(String name) {
         return running.get(name).config().advertise().toString();
+    }
+
+    RatisShardHost host(String name) {
+        return running.get(name).node().host().orElseThrow();
     }
 
     Optional<HostedShard> replica(String name, String shard) {

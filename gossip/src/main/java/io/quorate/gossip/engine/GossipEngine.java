@@ -2,6 +2,7 @@ package io.quorate.gossip.engine;
 
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.PeerTransport;
@@ -97,6 +98,11 @@ final class GossipEngine implements ConsensusEngine, PeerTransport.Receiver {
             groups.remove(id, group);
             byName.values().remove(group);
         }
+    }
+
+    @Override
+    public ClosedGroup closed(ShardDescriptor shard) {
+        return new ClosedReplica(shard, files(shard.groupId()));
     }
 
     @Override

@@ -7,8 +7,10 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.EngineProvider;
+import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.merge.ConflictPolicy;
 import java.io.IOException;
+import java.io.OutputStream;
 
 /** The engine {@code gossip}. Its options are those of {@link ConflictPolicy}. */
 public final class GossipProvider implements EngineProvider {
@@ -41,5 +43,10 @@ public final class GossipProvider implements EngineProvider {
         GossipEngine engine = new GossipEngine(node);
         engine.start();
         return engine;
+    }
+
+    @Override
+    public void export(ReplicaStore.View state, OutputStream out) throws IOException {
+        ClosedReplica.export(state, out);
     }
 }

@@ -6,6 +6,7 @@ import io.quorate.paxos.storage.AcceptorLog;
 import io.quorate.paxos.wire.Packet;
 import io.quorate.paxos.wire.PacketCodec;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.GroupListener;
@@ -211,6 +212,11 @@ final class PaxosEngine implements ConsensusEngine {
         return group == null
                 ? CompletableFuture.completedFuture(null)
                 : group.close().whenComplete((done, failure) -> groups.remove(id, group));
+    }
+
+    @Override
+    public ClosedGroup closed(ShardDescriptor shard) {
+        return new ClosedVotes(parts.log(), shard.groupId());
     }
 
     @Override

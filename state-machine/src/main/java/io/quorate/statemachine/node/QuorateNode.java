@@ -19,10 +19,12 @@ import io.quorate.statemachine.node.ops.ModuleHost;
 import io.quorate.statemachine.node.ops.NodeOperations;
 import io.quorate.statemachine.node.ops.PreloadOperations;
 import io.quorate.statemachine.node.ops.RecoveryOperations;
+import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.node.watch.AddressRecords;
 import io.quorate.statemachine.node.watch.CertificateWatch;
 import io.quorate.statemachine.node.watch.ChunkHosts;
 import io.quorate.statemachine.node.watch.MembershipWatch;
+import io.quorate.statemachine.node.watch.SalvageReports;
 import io.quorate.statemachine.node.watch.StandbyTakeover;
 import io.quorate.statemachine.node.watch.StandingWatch;
 import io.quorate.statemachine.raft.ApplicationCatalog;
@@ -41,6 +43,7 @@ import io.quorate.statemachine.service.ShardLocator;
 import io.quorate.statemachine.service.ShipService;
 import io.quorate.statemachine.service.StreamLimits;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.stripe.GrpcChunkNodes;
 import io.quorate.statemachine.stripe.StripeKeeper;
@@ -88,6 +91,7 @@ public final class QuorateNode implements AutoCloseable {
     private final StripeKeeper keeper;
     private final NodeOperations operations;
     private final ModuleHost modules;
+    private final SalvageReports salvage;
     private final AdminClient nodes;
     private final ShardReconciler reconciler;
     private final AddressRecords addressRecords = new AddressRecords();
@@ -208,6 +212,9 @@ public final class QuorateNode implements AutoCloseable {
                 new PreloadOperations(config.shipping().archives()),
                 shippers,
                 access);
+        SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
+        new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
+        this.salvage = new SalvageReports(setAside, config.address(), config.seeds(), config.tls());
         this.modules = new ModuleHost(
                 new Self(),
                 operations,
@@ -222,9 +229,17 @@ public final class QuorateNode implements AutoCloseable {
         try {
             open();
         } catch (IOException | RuntimeException e) {
-            close();
+            try {
+                reportSalvage(); // A node that was declared lost ends here.
+            } finally {
+                close();
+            }
             throw e;
         }
+    }
+
+    private void reportSalvage() {
+        identity().cluster().ifPresent(salvage::poll);
     }
 
     /**
@@ -297,6 +312,12 @@ public final class QuorateNode implements AutoCloseable {
                         CertificateWatch.PERIOD_SECONDS,
                         TimeUnit.SECONDS));
         PeriodicWork.start(background, self + "the audit log's summary", access::flushAudit, 1, TimeUnit.SECONDS);
+        PeriodicWork.start(
+                background,
+                self + "the report of set-aside replicas",
+                this::reportSalvage,
+                RECONCILE_MILLIS,
+                TimeUnit.MILLISECONDS);
         takeover.ifPresent(work -> work.start(this::shards));
         keeper.start();
     }

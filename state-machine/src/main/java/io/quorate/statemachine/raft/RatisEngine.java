@@ -9,6 +9,7 @@ import io.quorate.statemachine.raft.group.RaftRecipientCheck;
 import io.quorate.statemachine.raft.group.RatisConnections;
 import io.quorate.statemachine.raft.group.RatisNode;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatReceiver;
+import io.quorate.statemachine.raft.scan.ClosedRaftLog;
 import io.quorate.statemachine.raft.scan.RaftLogScanner;
 import io.quorate.statemachine.raft.storage.PurgedSegments;
 import io.quorate.statemachine.raft.storage.RaftDirectory;
@@ -26,6 +27,7 @@ import io.quorate.statemachine.shard.lifecycle.ShardFile;
 import io.quorate.statemachine.shard.peer.PeerMessage;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
@@ -256,6 +258,11 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     private static PeerMemory toMemory(PastVotes votes) {
         return new PeerMemory(new VoteRecord(votes.term(), votes.votedFor()), votes.lastTerm(), votes.lastIndex());
+    }
+
+    @Override
+    public ClosedGroup closed(ShardDescriptor shard) {
+        return new ClosedRaftLog(directory.of(shard.groupId()), directory.maxEntryBytes());
     }
 
     @Override

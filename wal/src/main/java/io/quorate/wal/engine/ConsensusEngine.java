@@ -43,6 +43,11 @@ public interface ConsensusEngine extends Closeable {
      */
     void delete(UUID group) throws IOException;
 
+    /** Returns the data of a closed group that this engine holds. A replica is not set aside, and not deleted, if this fails. */
+    default ClosedGroup closed(ShardDescriptor shard) throws IOException {
+        throw new IOException("engine '" + shard.consensus().engine() + "' cannot copy a closed replica");
+    }
+
     /** Closes all groups and stops the engine's threads. */
     @Override
     void close() throws IOException;

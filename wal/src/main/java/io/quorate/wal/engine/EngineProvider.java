@@ -2,6 +2,7 @@ package io.quorate.wal.engine;
 
 import io.quorate.topology.ShardDescriptor;
 import java.io.IOException;
+import java.io.OutputStream;
 
 /** One kind of engine. A node finds its providers with {@link java.util.ServiceLoader}. */
 public interface EngineProvider {
@@ -21,4 +22,9 @@ public interface EngineProvider {
      * @throws IOException if the engine's files are damaged; the message names the file
      */
     ConsensusEngine start(EngineContext node) throws IOException;
+
+    /** Writes the state of a shard without a leader in the format of {@code quorate kv export}. */
+    default void export(ReplicaStore.View state, OutputStream out) throws IOException {
+        throw new IOException("engine '" + name() + "' has no exports");
+    }
 }

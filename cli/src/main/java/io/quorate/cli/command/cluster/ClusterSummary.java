@@ -6,6 +6,7 @@ import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.node.ClusterLook;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -241,6 +242,7 @@ record ClusterSummary(
                 problems.add(names(silent) + (silent.size() == 1 ? " does not answer" : " do not answer"));
             }
             problems.addAll(astray);
+            SetAsideReplica.finding(SetAsideReplica.in(look.nodes())).ifPresent(problems::add);
             UnnoticedMoves.in(look.nodes()).ifPresent(problems::add);
             Map<String, List<String>> reasons = new TreeMap<>();
             for (ShardCondition shard : shards) {

@@ -82,4 +82,12 @@ public final class AddressBook {
                         .filter(claim -> !claim.peer().equals(own.peer()))
                         .toList());
     }
+
+    /** Returns the addresses of all peers in the book. */
+    public List<String> addresses() {
+        return claims.values().stream()
+                .map(AddressClaim::address)
+                .filter(address -> !address.isEmpty())
+                .toList();
+    }
 }

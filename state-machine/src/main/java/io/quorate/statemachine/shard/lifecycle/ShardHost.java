@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,15 +86,16 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.transport = new EngineTransport(settings.cluster(), settings.connect());
         this.disk = new DiskGuard(root, settings.diskReserveBytes());
         this.preloads = new PreloadTable(settings, directory, disk);
+        RecoveryFile recovery = new RecoveryFile(directory.recovery());
         this.lives = new ShardLives(
-                settings, directory, new AdmittedGroups(this::checkNotRefused, engines::of), preloads, this::serve);
-        this.alone = new SoleProcess(
                 settings,
-                new RecoveryFile(directory.recovery()),
-                lives,
-                peers,
-                addresses,
-                transport.forEngine(AddressExchange.PROTOCOL));
+                directory,
+                new AdmittedGroups(this::checkNotRefused, engines::of),
+                preloads,
+                new LastCopies(settings, directory, recovery, this::contacts),
+                this::serve);
+        this.alone = new SoleProcess(
+                settings, recovery, lives, peers, addresses, transport.forEngine(AddressExchange.PROTOCOL));
     }
 
     /**
@@ -223,6 +225,26 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /** Stops serving a shard and deletes its data, unless it is of a later generation; may be repeated. */
     public void remove(ShardId shard, Generation last) throws IOException {
         lives.remove(shard, last);
+    }
+
+    /**
+     * Removes a replica, open or closed, after keeping its data for {@code quorate salvage}; may be repeated.
+     *
+     * @throws IOException if the data cannot be kept; the replica is then closed, and not deleted
+     */
+    public void setAside(ShardDescriptor shard, String reason) throws IOException {
+        lives.setAside(shard, reason);
+    }
+
+    /** Sets all replicas aside except that of the metadata. */
+    public void setAsideAll(String reason) throws IOException {
+        lives.setAsideAll(reason);
+    }
+
+    private List<String> contacts() {
+        return Stream.concat(alone.members().stream().map(Peer::address), addresses.addresses().stream())
+                .distinct()
+                .toList();
     }
 
     /**

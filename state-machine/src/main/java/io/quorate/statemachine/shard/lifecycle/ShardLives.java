@@ -42,6 +42,7 @@ final class ShardLives {
     private final HostDirectory directory;
     private final AdmittedGroups groups;
     private final PreloadTable preloads;
+    private final LastCopies copies;
     private final BiFunction<ShardFile, Function<ReplicaDriver, ConsensusGroup>, Served> makes;
     private final ServedReplicas served;
 
@@ -70,11 +71,13 @@ final class ShardLives {
             HostDirectory directory,
             AdmittedGroups groups,
             PreloadTable preloads,
+            LastCopies copies,
             BiFunction<ShardFile, Function<ReplicaDriver, ConsensusGroup>, Served> makes) {
         this.config = config;
         this.directory = directory;
         this.groups = groups;
         this.preloads = preloads;
+        this.copies = copies;
         this.makes = makes;
         this.served = new ServedReplicas(config.self(), groups);
     }
@@ -342,7 +345,7 @@ final class ShardLives {
                         + other.descriptor().generation() + " here; generation " + descriptor.generation()
                         + " is over");
             } else if (age < 0) {
-                remove(other);
+                supersede(other, descriptor.generation());
                 files.remove(other.descriptor().groupId());
             }
         }
@@ -358,7 +361,7 @@ final class ShardLives {
     synchronized void remove(ShardId shard, Generation last) throws IOException {
         for (ShardFile file : lives(shard)) {
             if (file.descriptor().generation().compareTo(last) <= 0) {
-                remove(file);
+                supersede(file, last);
             }
         }
     }
@@ -371,6 +374,49 @@ final class ShardLives {
         if (!noted) {
             endOtherLives(descriptor);
             note(new ShardFile(descriptor, ShardFile.State.REMOVED, false, Optional.empty()));
+        }
+    }
+
+    /** Removes a replica. If it is of an earlier generation, no operator has asked for that, so its writes are kept. */
+    private void supersede(ShardFile file, Generation by) throws IOException {
+        ShardDescriptor old = file.descriptor();
+        if (old.generation().equals(by) || old.shard().equals(ShardId.METADATA) || copies.isMergedInto(old, by)) {
+            remove(file);
+        } else {
+            setAside(
+                    old,
+                    "generation " + by + " of the shard began without this replica of generation " + old.generation());
+        }
+    }
+
+    /** As {@link ShardHost#setAside}. */
+    synchronized void setAside(ShardDescriptor shard, String reason) throws IOException {
+        ShardFile file = files.get(shard.groupId());
+        if (file == null) {
+            return;
+        }
+        boolean opened = file.state() == ShardFile.State.OPEN || file.state() == ShardFile.State.CREATING;
+        if (opened && engine(shard).holds(shard.groupId())) {
+            served.close(file.descriptor());
+            copies.keep(file.descriptor(), engine(shard), reason);
+        }
+        remove(file);
+    }
+
+    /** As {@link ShardHost#setAsideAll}. */
+    synchronized void setAsideAll(String reason) throws IOException {
+        IOException failure = null;
+        for (ShardDescriptor shard : descriptors()) {
+            try {
+                if (!shard.shard().equals(ShardId.METADATA)) {
+                    setAside(shard, reason);
+                }
+            } catch (IOException e) {
+                failure = new IOException("shard " + shard.shard() + " cannot be set aside: " + e.getMessage(), e);
+            }
+        }
+        if (failure != null) {
+            throw failure;
         }
     }
 

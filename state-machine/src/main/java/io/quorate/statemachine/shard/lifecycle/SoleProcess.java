@@ -83,6 +83,7 @@ final class SoleProcess implements AddressExchange.Owner {
                     : identity.checkAlone(GREETING).or(objection::join);
             if (refused.isPresent()) {
                 rememberIfLost(refused.get());
+                setAsideIfLost();
                 throw new DataDirectoryException(
                         DataDirectoryException.Problem.IN_USE, config.dataDirectory() + ": " + refused.get());
             }
@@ -142,6 +143,21 @@ final class SoleProcess implements AddressExchange.Owner {
                 .map(replica -> (Runnable) () -> close(replica.descriptor()))
                 .toList());
         rememberIfLost(why);
+        ClosingGroups.begin(List.of(this::setAsideIfLost));
+    }
+
+    private void setAsideIfLost() {
+        try {
+            if (recovery.lost().contains(config.self())) {
+                lives.setAsideAll(
+                        "its node was declared lost, so the cluster may lack its last writes before the recovery, and lacks all writes after the recovery");
+            }
+        } catch (IOException e) {
+            log.error(
+                    "[{}] keep this data directory; the next start tries again to set its replicas aside",
+                    config.self(),
+                    e);
+        }
     }
 
     /** Keeps a lost peer out of service after a restart, when it may reach no survivor. */

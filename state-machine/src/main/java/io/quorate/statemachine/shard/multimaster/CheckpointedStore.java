@@ -101,6 +101,11 @@ public final class CheckpointedStore implements ReplicaStore {
         }
     }
 
+    /** Returns the engine's view of a store that was opened from a checkpoint of such a replica. */
+    public static View viewOf(StateStore store) {
+        return new Keys(store::view);
+    }
+
     private static ReadUnavailableException closed() {
         return new ReadUnavailableException(
                 RejectReason.UNAVAILABLE, "the replica's state is closed or being replaced");

@@ -144,7 +144,8 @@ public final class IdentityWatch {
     public String declaredLost() {
         return self
                 + " was declared lost by 'quorate recover', and the cluster has continued without it. This data directory cannot"
-                + " be used again; start the node on an empty one, and add it as a new peer";
+                + " be used again. Save the writes that only it may have ('quorate salvage list --data-directory DIR'); then"
+                + " start the node on an empty one, and add it as a new peer";
     }
 
     private Optional<String> judge(Peer member, Answer answer) {

@@ -1,0 +1,199 @@
+package io.quorate.cli.command.recovery;
+
+import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.Confirmation;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Failures;
+import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.wal.io.DurableFiles;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Lists, reads and deletes the replicas that nodes have set aside. */
+@Command(
+        name = "salvage",
+        description = {
+            "Reads writes out of replicas that were set aside.",
+            "",
+            "A node sets a replica aside, instead of deleting it, if it must not serve but may hold writes that the cluster lacks."
+                    + " The cluster is degraded until the replica is discarded."
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        commandListHeading = "%nCommands:%n",
+        mixinStandardHelpOptions = true,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = "  quorate salvage list",
+        subcommands = {SalvageCommand.ListAll.class, SalvageCommand.Read.class, SalvageCommand.Discard.class})
+public final class SalvageCommand extends CommandGroup {
+    /** The options that choose a source. */
+    abstract static class OnSource implements Runnable {
+        @Mixin
+        private ClusterOptions cluster;
+
+        @Mixin
+        private Output output;
+
+        @Option(
+                names = "--data-directory",
+                paramLabel = "DIR",
+                description = "Use this data directory of a node instead of asking the cluster. The node need not run.")
+        private Path dataDirectory;
+
+        abstract void run(SalvageSource source, Output out) throws IOException;
+
+        @Override
+        public final void run() {
+            if (dataDirectory == null) {
+                cluster.admin(
+                        output::progress,
+                        admin -> use(new SalvageSource.InCluster(NodeModules.calls(admin), output::progress)));
+            } else if (Files.isReadable(dataDirectory.resolve("shards"))
+                    || Files.isReadable(dataDirectory.resolve("set-aside"))) {
+                use(new SalvageSource.OnDisk(new SetAsideDirectory(dataDirectory)));
+            } else {
+                throw new CommandFailure(
+                        ExitCode.USAGE,
+                        "--data-directory: " + dataDirectory
+                                + " is not the data directory of a node, or cannot be read");
+            }
+        }
+
+        private SalvageSource use(SalvageSource source) {
+            try {
+                run(source, output);
+                return source;
+            } catch (IOException e) {
+                throw new CommandFailure(ExitCode.FAILED, Failures.text(e), e);
+            }
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists the replicas that were set aside, each with its id and the reason.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = {"  quorate salvage list", "  quorate salvage list --data-directory /var/lib/quorate"})
+    static final class ListAll extends OnSource {
+        @Override
+        void run(SalvageSource source, Output out) {
+            List<SetAsideReplica> all = source.list();
+            String text = all.stream().map(ListAll::describe).collect(Collectors.joining());
+            out.print(
+                    Map.of("replicas", all),
+                    all.isEmpty()
+                            ? "no replica is set aside"
+                            : text
+                                    + "save each with 'quorate salvage read ID --save FILE', then run 'quorate salvage discard ID'");
+        }
+
+        private static String describe(SetAsideReplica replica) {
+            return String.format(
+                    "%s  shard %s (%s, generation %s) on %s, up to lsn %s%n  %s%n",
+                    replica.id(),
+                    replica.shard().name(),
+                    replica.shard().engine(),
+                    replica.shard().generation(),
+                    replica.node(),
+                    replica.lastLsn(),
+                    replica.reason()
+                            + (replica.unread().isEmpty()
+                                    ? ""
+                                    : "; the rest of its log cannot be read: " + replica.unread()));
+        }
+    }
+
+    @Command(
+            name = "read",
+            description = {
+                "Saves the writes of a set-aside replica to a new file.",
+                "",
+                "For a Raft or Paxos replica, the file has a line of JSON for each key of its state, and then one for each entry after its"
+                        + " last checkpoint. For a gossip replica, it is an export that 'quorate kv load' reads.",
+                "",
+                "Exits with 7 if a part of the replica's log could not be read."
+            },
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate salvage read orders-n2-5f3a9c01 --save orders.jsonl")
+    static final class Read extends OnSource {
+        @Parameters(paramLabel = "ID", description = "The id that 'quorate salvage list' prints.")
+        private String id;
+
+        @Option(
+                names = "--save",
+                paramLabel = "FILE",
+                required = true,
+                converter = Converters.OutputFile.class,
+                description = "The file, which must not exist.")
+        private Path file;
+
+        @Override
+        void run(SalvageSource source, Output out) throws IOException {
+            if (Files.exists(file)) {
+                throw new CommandFailure(ExitCode.REFUSED, "--save: " + file + " exists, and is not replaced");
+            }
+            SetAsideReplica replica = source.find(id);
+            Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "salvage", ".partial");
+            try {
+                try (OutputStream bytes = Files.newOutputStream(partial)) {
+                    source.read(replica, bytes);
+                }
+                DurableFiles.syncFile(partial);
+                DurableFiles.move(partial, file.toAbsolutePath());
+            } finally {
+                Files.deleteIfExists(partial);
+            }
+            String saved = "saved " + id + " to " + file;
+            if (!replica.unread().isEmpty()) {
+                throw new CommandFailure(
+                        ExitCode.PARTLY,
+                        saved + ", but without the end of its log: " + replica.unread()
+                                + "; read the shard's other set-aside replicas too");
+            }
+            out.print(Map.of("replica", replica, "file", file.toString()), saved);
+        }
+    }
+
+    @Command(
+            name = "discard",
+            description = "Deletes a set-aside replica permanently, and its report in the status.",
+            mixinStandardHelpOptions = true,
+            optionListHeading = "%nOptions:%n",
+            footerHeading = "%nExamples:%n",
+            footer = "  quorate salvage discard orders-n2-5f3a9c01 --yes")
+    static final class Discard extends OnSource {
+        @Parameters(paramLabel = "ID", description = "The id that 'quorate salvage list' prints.")
+        private String id;
+
+        @Option(names = "--yes", description = "Do not ask whether its writes may be lost.")
+        private boolean confirmed;
+
+        @Override
+        void run(SalvageSource source, Output out) throws IOException {
+            SetAsideReplica replica = source.find(id);
+            Confirmation.of(out)
+                    .require(confirmed, "this deletes " + id + ", which may be the last copy of acknowledged writes");
+            source.discard(replica).ifPresent(out::note);
+            out.print(Map.of("discarded", id), id + " is discarded");
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.topology.Generation;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Writes that only fenced replicas have are kept, reported and readable. */
+@Tag("integration")
+class SalvageTest {
+    private static final List<String> ENGINES = List.of("raft", "paxos", "gossip");
+
+    private final List<String> addresses = MovableNodes.freeAddresses(3);
+
+    @TempDir
+    private Path directory;
+
+    private MovableNodes nodes;
+
+    @BeforeEach
+    void createNodes() throws IOException {
+        nodes = new MovableNodes(directory, Optional.empty());
+    }
+
+    @AfterEach
+    void stopNodes() throws IOException {
+        nodes.close();
+    }
+
+    @Test
+    void writesOfALostMajorityThatRanAloneAreReportedUntilTheyAreDiscarded() throws IOException {
+        nodes.restartAll(addresses, List.of());
+        nodes.run("init --server " + String.join(",", addresses));
+        for (String engine : List.of("raft", "paxos")) {
+            nodes.run("shards create " + engine + " --consensus " + engine);
+            nodes.eventually("kv put " + engine + " early checkpointed --concern all");
+            nodes.run("snapshot take " + engine);
+        }
+        nodes.stop("n2");
+        nodes.stop("n3");
+        nodes.run("recover --lost n2,n3 --yes");
+        nodes.stop("n1");
+        start(2);
+        start(3);
+        nodes.run("kv put raft paid acknowledged");
+        nodes.run("kv put paxos paid acknowledged");
+        nodes.stop("n3");
+
+        start(1);
+        await().atMost(MovableNodes.TIMEOUT).until(() -> ids("").size() == 2);
+        assertThatThrownBy(() -> start(3)).hasMessageContaining("quorate salvage");
+
+        assertThat(ids("")).hasSize(4);
+        for (String id : ids("")) {
+            CommandRun status = nodes.attempt("status");
+            assertThat(status.status()).isEqualTo(ExitCode.PARTLY.status());
+            assertThat(status.out()).contains("was set aside", "quorate salvage list");
+            String source = id.contains("-n3-") ? " --data-directory " + directory.resolve("n3") : "";
+            assertThat(read(id, source))
+                    .contains(
+                            "\"key\":\"early\",\"value\":\"checkpointed\"",
+                            "\"key\":\"paid\",\"value\":\"acknowledged\"");
+            assertThat(nodes.attempt("salvage discard " + id + " --json").status())
+                    .isEqualTo(ExitCode.USAGE.status());
+            nodes.run("salvage discard " + id + " --yes");
+        }
+        nodes.eventually("status");
+        assertThat(ids(" --data-directory " + directory.resolve("n2"))).isEmpty();
+        assertThat(ids(" --data-directory " + directory.resolve("n3"))).hasSize(2);
+    }
+
+    @Test
+    void aLaterGenerationDoesNotDeleteTheWritesOfAnEarlierOne() throws IOException {
+        start(1);
+        nodes.run("init --voters 1");
+        for (String engine : ENGINES) {
+            nodes.run("shards create " + engine + " --replicas 1 --consensus " + engine);
+            nodes.run("kv put " + engine + " early checkpointed");
+            nodes.run("snapshot take " + engine);
+            nodes.run("kv put " + engine + " late logged");
+
+            nodes.host("n1").remove(new ShardId(engine), Generation.FIRST.recovered());
+
+            assertThat(nodes.replica("n1", engine)).isEmpty();
+        }
+        nodes.stop("n1");
+        start(1);
+
+        List<String> ids = ids("");
+        assertThat(ids).hasSize(ENGINES.size());
+        for (String id : ids.subList(1, 3)) {
+            assertThat(read(id, "")).contains("checkpointed", "\"value\":\"logged\"", "\"outcome\":\"applied\"");
+        }
+        read(ids.get(0), "");
+        nodes.run("shards create copy --replicas 1 --consensus gossip");
+        nodes.run("kv load copy --file " + directory.resolve(ids.get(0)));
+        assertThat(nodes.run("kv scan copy")).contains("checkpointed", "logged");
+        assertThat(nodes.attempt("salvage discard ../shards --yes").status()).isEqualTo(ExitCode.NOT_FOUND.status());
+    }
+
+    @Test
+    void aReplicaThatCannotBeCopiedIsNotDeleted() throws IOException {
+        start(1);
+        nodes.run("init --voters 1");
+        nodes.run("shards create s --replicas 1");
+        nodes.run("kv put s k kept");
+        Files.createFile(directory.resolve("n1/set-aside"));
+
+        assertThatThrownBy(() -> nodes.host("n1").shards().setAsideAll("a test"))
+                .hasMessageContaining("cannot be set aside");
+
+        nodes.stop("n1");
+        start(1);
+        assertThat(nodes.run("kv get s k")).isEqualTo("kept");
+    }
+
+    private void start(int node) throws IOException {
+        nodes.start("n" + node, addresses.get(node - 1), List.of());
+    }
+
+    private List<String> ids(String source) throws IOException {
+        return new ObjectMapper()
+                .readTree(nodes.run("salvage list --json" + source))
+                .findValuesAsText("id");
+    }
+
+    private String read(String id, String source) throws IOException {
+        nodes.run("salvage read " + id + " --save " + directory.resolve(id) + source);
+        return Files.readString(directory.resolve(id), StandardCharsets.ISO_8859_1);
+    }
+}

@@ -1,0 +1,78 @@
+package io.quorate.statemachine.node.watch;
+
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ops.SalvageOperations;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.topology.ClusterId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the replicas that this node has set aside to the metadata, and makes no call while there are none. It repeats the reports,
+ * because a recovery of the metadata may lose them. One thread at a time uses it.
+ */
+public final class SalvageReports {
+    private static final Logger log = LoggerFactory.getLogger(SalvageReports.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final Duration REPEAT = Duration.ofMinutes(5);
+
+    private final SetAsideDirectory directory;
+    private final String address;
+    private final List<String> seeds;
+    private final Optional<TlsFiles> tls;
+    private Set<String> tried = Set.of();
+    private long dueNanos;
+
+    public SalvageReports(SetAsideDirectory directory, String address, List<String> seeds, Optional<TlsFiles> tls) {
+        this.directory = directory;
+        this.address = address;
+        this.seeds = List.copyOf(seeds);
+        this.tls = tls;
+    }
+
+    /** Sends the reports if one is new, or if they are due again. */
+    public void poll(ClusterId cluster) {
+        Set<String> ids = Set.copyOf(directory.ids());
+        if (ids.isEmpty() || tried.containsAll(ids) && System.nanoTime() - dueNanos < 0) {
+            return;
+        }
+        tried = ids;
+        List<SetAsideDirectory.Manifest> manifests = directory.manifests();
+        Set<String> contacts = new TreeSet<>(seeds);
+        contacts.add(address);
+        manifests.forEach(manifest -> contacts.addAll(manifest.contacts()));
+        try (ClusterCalls calls = new ClusterCalls(List.copyOf(contacts), tls, TIMEOUT, TIMEOUT, log::debug)) {
+            calls.binding().bind(cluster);
+            manifests.forEach(manifest -> report(calls, manifest.replica()));
+            dueNanos = System.nanoTime() + REPEAT.toNanos();
+        } catch (AdminException e) {
+            log.info("[{}] cannot report its set-aside replicas to the cluster yet: {}", address, e.getMessage());
+            dueNanos = System.nanoTime() + RETRY.toNanos();
+        }
+    }
+
+    private void report(ClusterCalls calls, SetAsideReplica replica) {
+        calls.onLeader(
+                MetadataShard.ID,
+                SalvageOperations.REPORT,
+                SalvageOperations.encode(new SalvageOperations.Report(replica, address)),
+                calls.deadline());
+        if (!directory.holds(replica.id())) { // It was discarded while the report was on its way.
+            calls.onLeader(
+                    MetadataShard.ID,
+                    SalvageOperations.FORGET,
+                    SalvageOperations.encode(new SalvageOperations.Request(replica.id(), 0)),
+                    calls.deadline());
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.shard.salvage.ReplicaCopy;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.topology.Generation;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ConsensusEngine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the data of a replica that is about to be deleted although the cluster may lack some of its writes.
+ *
+ * @param contacts the addresses of the nodes that this one knows
+ */
+record LastCopies(
+        HostSettings settings, HostDirectory directory, RecoveryFile recovery, Supplier<List<String>> contacts) {
+    private static final Logger log = LoggerFactory.getLogger(LastCopies.class);
+
+    /** Returns true if the replica's log went into a later generation, because this node is a survivor of the running recovery. */
+    boolean isMergedInto(ShardDescriptor replica, Generation later) {
+        return !recovery.plan().isEmpty() && replica.generation().created().equals(later.created());
+    }
+
+    /** Copies a closed replica durably. The caller may delete it only if this returns. */
+    void keep(ShardDescriptor shard, ConsensusEngine engine, String reason) throws IOException {
+        UUID group = shard.groupId();
+        Path checkpoints = engine instanceof PortEngine
+                ? directory
+                        .engine(shard.consensus().engine())
+                        .resolve(group.toString())
+                        .resolve("sm")
+                : directory.checkpoints(group);
+        ReplicaCopy.Parts parts = new ReplicaCopy.Parts(
+                shard, engine.closed(shard), checkpoints, directory.committed(group), directory.marks(group));
+        new ReplicaCopy(parts, settings.stores(), settings.applications().apply(shard.application()))
+                .to(
+                        new SetAsideDirectory(
+                                settings.dataDirectory().toAbsolutePath().normalize()),
+                        settings.self(),
+                        reason,
+                        contacts.get())
+                .ifPresent(replica -> log.error(
+                        "[{}/{}] the replica is set aside: {}; 'quorate salvage read {} --save FILE' saves its writes",
+                        settings.self(),
+                        shard.shard(),
+                        reason,
+                        replica.id()));
+    }
+}

@@ -1,0 +1,44 @@
+package io.quorate.statemachine.shard.salvage;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
+import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
+
+/** Records each entry with its outcome. An entry at which the application throws counts as refused, so that later ones are read too. */
+record RecordingApplication(Application application, SalvageLines lines) implements Application {
+    @Override
+    public String name() {
+        return application.name();
+    }
+
+    @Override
+    public int version() {
+        return application.version();
+    }
+
+    @Override
+    public int oldestVersion() {
+        return application.oldestVersion();
+    }
+
+    @Override
+    public ApplyResult apply(LogEntry entry, StateTransaction state) {
+        ApplyResult result;
+        try {
+            result = application.apply(entry, state);
+        } catch (RuntimeException e) {
+            lines.entry(entry, "failed");
+            return ApplyResult.refusal(e.toString());
+        }
+        lines.entry(entry, !result.refused() && application.tookEffect(result) ? "applied" : "refused");
+        return result;
+    }
+
+    @Override
+    public Bytes query(Bytes query, StateView state) {
+        return application.query(query, state);
+    }
+}

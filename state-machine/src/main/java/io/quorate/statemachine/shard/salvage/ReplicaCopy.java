@@ -1,0 +1,187 @@
+package io.quorate.statemachine.shard.salvage;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.replica.ApplyFailedException;
+import io.quorate.statemachine.replica.EntryHeldException;
+import io.quorate.statemachine.replica.EntryJournal;
+import io.quorate.statemachine.replica.LogBeginning;
+import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.shard.apply.EntryMarks;
+import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
+import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.apply.SessionLimits;
+import io.quorate.wal.engine.ClosedGroup;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.io.LinkedTrees;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.EntryBatch;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.UnsupportedVersionException;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Copies a closed replica to the {@link SetAsideDirectory}, and replays its log there. A damaged log ends the replay but not the
+ * copy, which keeps the original files. Any other failure ends both. One thread uses an instance, once.
+ */
+public final class ReplicaCopy {
+    /**
+     * What a closed replica consists of.
+     *
+     * @param slots the directory of the entries that it kept for replication slots
+     * @param marks the file that names its skipped entries
+     */
+    public record Parts(ShardDescriptor shard, ClosedGroup log, Path checkpoints, Path slots, Path marks) {}
+
+    private final Parts parts;
+    private final StateStoreFactory stores;
+    private final Application application;
+    private long lastLsn;
+    private String unread = "";
+
+    public ReplicaCopy(Parts parts, StateStoreFactory stores, Application application) {
+        this.parts = parts;
+        this.stores = stores;
+        this.application = application;
+    }
+
+    /** Makes the copy durable; empty if the replica never held a write, so that nothing is kept. */
+    public Optional<SetAsideReplica> to(SetAsideDirectory target, PeerId self, String reason, List<String> contacts)
+            throws IOException {
+        Path staging = target.stage();
+        try {
+            Path original = Files.createDirectory(staging.resolve("original"));
+            parts.log().copyTo(original.resolve("log"));
+            LinkedTrees.link(parts.checkpoints(), original.resolve("checkpoints"));
+            LinkedTrees.link(parts.slots(), original.resolve("slots"));
+            LinkedTrees.link(parts.marks(), original.resolve("marks"));
+            replay(staging, parts.shard().isWitness(self));
+            if (lastLsn == 0 && unread.isEmpty()) {
+                return Optional.empty();
+            }
+            String id = parts.shard().shard() + "-" + self.node() + "-"
+                    + UUID.randomUUID().toString().substring(0, 8);
+            SetAsideReplica replica = new SetAsideReplica(
+                    id, self.node().value(), SetAsideReplica.Source.of(parts.shard()), lastLsn, reason, unread);
+            target.publish(staging, new SetAsideDirectory.Manifest(replica, contacts));
+            return Optional.of(replica);
+        } catch (StateStoreException | UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        } finally {
+            DurableFiles.deleteTree(staging);
+        }
+    }
+
+    private void replay(Path staging, boolean witness) throws IOException {
+        Path state = Files.createDirectory(staging.resolve(SetAsideDirectory.STATE));
+        Path live = staging.resolve("live");
+        try (OutputStream out =
+                new BufferedOutputStream(Files.newOutputStream(staging.resolve(SetAsideDirectory.ENTRIES)))) {
+            if (parts.log() instanceof ClosedGroup.Unordered log) {
+                replay(log, state, live);
+            } else if (witness) {
+                listWitnessed((ClosedGroup.Ordered) parts.log(), new SalvageLines(out));
+            } else {
+                replay((ClosedGroup.Ordered) parts.log(), state, live, new SalvageLines(out));
+            }
+        }
+        DurableFiles.deleteTree(live);
+    }
+
+    private void replay(ClosedGroup.Unordered log, Path state, Path live) throws IOException {
+        LinkedTrees.link(parts.checkpoints(), state);
+        try (CheckpointedStore store = new CheckpointedStore(
+                stores,
+                live,
+                state,
+                new DiskGuard(state, 0),
+                new ReplicaHealth(parts.shard().consensus()))) {
+            store.restore();
+            try {
+                lastLsn = log.replay(store);
+            } catch (IOException | CorruptFormatException e) {
+                unread = String.valueOf(e.getMessage());
+            }
+            store.checkpoint();
+        }
+    }
+
+    private void replay(ClosedGroup.Ordered log, Path state, Path live, SalvageLines lines) throws IOException {
+        ShardDescriptor shard = parts.shard();
+        Optional<Path> newest =
+                new CheckpointStorage(parts.checkpoints()).newest().map(StateCheckpoint::directory);
+        try (StateStore store = stores.open(live, newest)) {
+            ReplicaStateMachine machine = new ReplicaStateMachine(
+                    store,
+                    new RecordingApplication(application, lines),
+                    SessionLimits.FEATURE_LEVEL_1,
+                    new LogBeginning(new LogVersions(1, shard.applyVersion()), shard.groupId(), shard.standby()),
+                    EntryMarks.open(parts.marks()),
+                    EntryJournal.NONE);
+            try {
+                log.replay(
+                        machine.position().index(), (epoch, index, payload) -> apply(machine, epoch, index, payload));
+            } catch (IOException | CorruptFormatException | EntryHeldException | UnsupportedVersionException e) {
+                unread = String.valueOf(e.getMessage());
+            } catch (ApplyFailedException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+            Position end = store.position();
+            lastLsn = end.lsn().value();
+            if (end.index() >= 0) {
+                store.checkpoint(state.resolve(CheckpointStorage.nameOf(end.term(), end.index())));
+            }
+        }
+    }
+
+    /** Each batch is stored by itself, so that a failure does not make the state machine apply, and record, earlier ones again. */
+    private static void apply(ReplicaStateMachine machine, long epoch, long index, Bytes payload) {
+        if (index > machine.position().index() + 1) {
+            throw new CorruptFormatException("the log lacks the entries from index "
+                    + (machine.position().index() + 1) + " to " + (index - 1));
+        }
+        if (payload.isEmpty()) {
+            machine.skip(epoch, index);
+        } else {
+            machine.apply(epoch, index, EntryBatch.decode(payload));
+        }
+        machine.commit();
+    }
+
+    /** A witness has no state, so the LSNs and outcomes of its entries are unknown. */
+    private void listWitnessed(ClosedGroup.Ordered log, SalvageLines lines) {
+        try {
+            log.replay(-1, (epoch, index, payload) -> {
+                for (LogRecord record : payload.isEmpty()
+                        ? List.<LogRecord>of()
+                        : EntryBatch.decode(payload).records()) {
+                    if (record.kind() == EntryKind.USER) {
+                        lines.unappliedEntry(record.payload());
+                        lastLsn++;
+                    }
+                }
+            });
+        } catch (IOException | CorruptFormatException e) {
+            unread = String.valueOf(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.quorate.statemachine.shard.salvage;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
+
+/** Writes keys and entries as lines of JSON. Bytes that are not UTF-8 are in Base64, in a field whose name ends in {@code Base64}. */
+record SalvageLines(OutputStream out) {
+    void entry(LogEntry entry, String outcome) {
+        ObjectNode line = JsonNodeFactory.instance
+                .objectNode()
+                .put("lsn", entry.lsn().value())
+                .put("timestampMillis", entry.timestampMillis())
+                .put("outcome", outcome);
+        write(put(line, "entry", entry.payload()));
+    }
+
+    void unappliedEntry(Bytes payload) {
+        write(put(JsonNodeFactory.instance.objectNode().put("outcome", "unknown"), "entry", payload));
+    }
+
+    void key(OptionalLong lsn, Bytes key, Bytes value) {
+        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        lsn.ifPresent(written -> line.put("lsn", written));
+        write(put(put(line, "key", key), "value", value));
+    }
+
+    private static ObjectNode put(ObjectNode line, String name, Bytes bytes) {
+        String text = bytes.utf8();
+        return Bytes.utf8(text).equals(bytes) ? line.put(name, text) : line.put(name + "Base64", bytes.toArray());
+    }
+
+    private void write(ObjectNode line) {
+        try {
+            out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.quorate.statemachine.shard.salvage;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.topology.ShardDescriptor;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Describes a replica that was set aside. Its JSON form is stored beside the data and in the metadata, and is part of a node's status.
+ *
+ * @param id unique in the cluster, and the name of its directory
+ * @param lastLsn the last entry that it holds; for a gossip replica or a witness, the number of its writes
+ * @param unread why the rest of its log could not be read; empty if all was
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record SetAsideReplica(String id, String node, Source shard, long lastLsn, String reason, String unread) {
+    /** The field of a node's status that lists these. */
+    public static final String STATUS_FIELD = "setAside";
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Pattern ID = Pattern.compile("[\\w.-]{1,200}-[0-9a-f]{8}");
+
+    /** The shard that it was a replica of. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Source(String name, long generation, String engine, String application) {
+        static Source of(ShardDescriptor shard) {
+            return new Source(
+                    shard.shard().value(),
+                    shard.generation().value(),
+                    shard.consensus().engine(),
+                    shard.application());
+        }
+    }
+
+    public SetAsideReplica {
+        checkId(id);
+        Objects.requireNonNull(node, "node");
+        Objects.requireNonNull(shard, "shard");
+        Objects.requireNonNull(reason, "reason");
+        Objects.requireNonNull(unread, "unread");
+    }
+
+    static boolean isId(String text) {
+        return ID.matcher(text).matches();
+    }
+
+    /** Returns an id that is safe to use as a file name. */
+    public static String checkId(String id) {
+        if (!isId(id)) {
+            throw new IllegalArgumentException("'" + id + "' is not an id that 'quorate salvage list' prints");
+        }
+        return id;
+    }
+
+    /** Returns those that the statuses of some nodes name, each once. */
+    public static List<SetAsideReplica> in(Collection<JsonNode> statuses) {
+        Map<String, SetAsideReplica> byId = new TreeMap<>();
+        for (JsonNode status : statuses) {
+            for (JsonNode json : status.path(STATUS_FIELD)) {
+                SetAsideReplica replica = JSON.convertValue(json, SetAsideReplica.class);
+                byId.put(replica.id(), replica);
+            }
+        }
+        return List.copyOf(byId.values());
+    }
+
+    /** Returns what an operator must know about some of these, and the next step; empty if there are none. */
+    public static Optional<String> finding(List<SetAsideReplica> all) {
+        return all.stream()
+                .findFirst()
+                .map(first -> "the replica of " + first.shard.name + " on " + first.node + " was set aside"
+                        + (all.size() > 1 ? ", like " + (all.size() - 1) + " more," : "")
+                        + " and may hold writes that the cluster lacks (run 'quorate salvage list')");
+    }
+}

@@ -1,0 +1,27 @@
+package io.quorate.wal.engine;
+
+import io.quorate.wal.recovery.LogSalvage;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** What an engine has stored of a closed group, for a replica that is set aside. No call contacts another node. */
+public sealed interface ClosedGroup {
+    /** Copies or links all of it, damaged or not, to a path that does not exist. The caller syncs the copy. */
+    void copyTo(Path target) throws IOException;
+
+    /** A group with a leader. */
+    non-sealed interface Ordered extends ClosedGroup {
+        /**
+         * Delivers the entries after an index, committed or not. It may deliver earlier ones first.
+         *
+         * @throws IOException at the first entry that this replica cannot read by itself
+         */
+        void replay(long afterIndex, LogSalvage.Entries into) throws IOException;
+    }
+
+    /** A group without a leader. */
+    non-sealed interface Unordered extends ClosedGroup {
+        /** Applies the logged writes that a store lacks, and returns how many writes the store holds then. */
+        long replay(ReplicaStore into) throws IOException;
+    }
+}
