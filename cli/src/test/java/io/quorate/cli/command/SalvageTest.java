@@ -108,7 +108,7 @@ class SalvageTest {
         }
         read(ids.get(0), "");
         nodes.run("shards create copy --replicas 1 --consensus gossip");
-        nodes.run("kv load copy --file " + directory.resolve(ids.get(0)));
+        nodes.run("kv load copy --input " + directory.resolve(ids.get(0)));
         assertThat(nodes.run("kv scan copy")).contains("checkpointed", "logged");
         assertThat(nodes.attempt("salvage discard ../shards --yes").status()).isEqualTo(ExitCode.NOT_FOUND.status());
     }

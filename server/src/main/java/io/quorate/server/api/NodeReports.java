@@ -7,6 +7,7 @@ import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
@@ -51,6 +52,10 @@ final class NodeReports {
         // The planner's node observes all others, so its findings replace those of this node.
         Optional.ofNullable(statuses.get(self.value())).ifPresent(this::addFindings);
         metadataLeader().ifPresent(this::addFindings);
+    }
+
+    List<SetAsideReplica> setAside() {
+        return SetAsideReplica.in(statuses.values());
     }
 
     private static boolean isRemoved(JsonNode record) {

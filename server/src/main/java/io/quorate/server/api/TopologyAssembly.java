@@ -22,6 +22,7 @@ import io.quorate.server.api.NodeReports.Verdict;
 import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -195,6 +196,7 @@ final class TopologyAssembly {
         nodes.values().stream()
                 .filter(node -> node.health() != Health.HEALTHY)
                 .forEach(node -> problems.add("node " + node.name() + ": " + node.reason()));
+        SetAsideReplica.finding(reports.setAside()).ifPresent(problems::add);
         List<ShardView> active = shards.stream()
                 .filter(shard -> shard.lifecycle() == ShardRecord.State.ACTIVE)
                 .sorted(Comparator.comparing(ShardView::state).reversed())
