@@ -155,7 +155,7 @@ public final class QuorateNode implements AutoCloseable {
 
         @Override
         public Optional<String> startFailure() {
-            return startFailure;
+            return failure();
         }
 
         @Override
@@ -352,7 +352,11 @@ public final class QuorateNode implements AutoCloseable {
 
     /** Why this node serves no shard although it has joined a cluster: its {@link #dismissal}, or a failure that it keeps retrying. */
     public Optional<String> problem() {
-        return dismissal.or(() -> startFailure);
+        return dismissal.or(this::failure);
+    }
+
+    private Optional<String> failure() {
+        return startFailure.or(() -> host().flatMap(served -> served.shards().lossNotice()));
     }
 
     private void serve(ClusterId cluster) throws IOException {

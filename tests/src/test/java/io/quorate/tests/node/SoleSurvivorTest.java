@@ -199,8 +199,9 @@ class SoleSurvivorTest {
         cluster.start("n1");
         for (String lost : List.of("n2", "n3")) {
             Awaitility.await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
-                assertThat(cluster.status(lost, shard).health().orElse("")).contains("declared lost");
-                assertThat(cluster.status(lost, shard).leads()).isFalse();
+                assertThat(cluster.nodes.node(lost).problem().orElse("")).contains("declared lost");
+                assertThat(cluster.nodes.node(lost).host().orElseThrow().find(shard))
+                        .isEmpty();
             });
         }
         cluster.assertHas(shard, 6);

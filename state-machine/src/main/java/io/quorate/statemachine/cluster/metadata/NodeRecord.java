@@ -102,7 +102,8 @@ public record NodeRecord(
     public static String textOfRemoved(PeerId life) {
         return life
                 + " was removed from the cluster with 'quorate nodes remove' or by automatic failover, and this life of its disk does not come back:"
-                + " no shard needs what it keeps, and what it had of striped files others make anew. To bring the machine back, stop the node, empty its data directory, and start"
+                + " its chunks of striped files are rebuilt elsewhere. First save any writes that only it has ('quorate salvage list')."
+                + " To bring the machine back, stop the node, empty its data directory, and start"
                 + " it: it is a new peer then, which 'quorate peers add SHARD HOST:PORT' makes a member";
     }
 

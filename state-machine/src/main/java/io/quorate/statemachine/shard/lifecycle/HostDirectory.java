@@ -134,9 +134,10 @@ final class HostDirectory {
             String log = engine instanceof PortEngine
                     ? "Raft directory " + raft.resolve(group.toString())
                     : "log in " + engine(file.descriptor().consensus().engine());
-            throw new IOException("shard " + file.descriptor().shard() + ": its " + log
-                    + " is gone, and with it this peer's memory of its votes; "
-                    + "wipe the data directory and add this node again as a new peer");
+            throw new IOException(
+                    "shard " + file.descriptor().shard() + ": its " + log
+                            + " is gone, and with it this peer's memory of its votes; "
+                            + "move the data directory away, keep it until the cluster is healthy, and add this node again as a new peer");
         }
     }
 

@@ -241,6 +241,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         lives.setAsideAll(reason);
     }
 
+    /** Says that a recovery has declared this node lost, if so. It may have no replica left that could report that. */
+    public Optional<String> lossNotice() {
+        return alone.lossNotice();
+    }
+
     private List<String> contacts() {
         return Stream.concat(alone.members().stream().map(Peer::address), addresses.addresses().stream())
                 .distinct()

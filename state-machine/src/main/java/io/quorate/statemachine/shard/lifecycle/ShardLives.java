@@ -311,9 +311,10 @@ final class ShardLives {
         }
         Optional<PastVotes> memory = Optional.ofNullable(known).flatMap(ShardFile::memory);
         if (memory.filter(PastVotes::isLost).isPresent()) {
-            throw new IOException(config.self() + " was removed from shard " + descriptor.shard()
-                    + " when what it had promised there could not be read any more: it cannot come back under its identity;"
-                    + " wipe its data directory and add it as a new peer");
+            throw new IOException(
+                    config.self() + " was removed from shard " + descriptor.shard()
+                            + " when what it had promised there could not be read any more: it cannot come back under its identity;"
+                            + " move its other replicas away ('quorate nodes drain'), start it on an empty data directory, and add it as a new peer");
         }
         engine(descriptor); // an engine that cannot start leaves no file
         endOtherLives(descriptor);

@@ -171,6 +171,10 @@ final class SoleProcess implements AddressExchange.Owner {
         }
     }
 
+    Optional<String> lossNotice() {
+        return refusal.filter(identity.declaredLost()::equals);
+    }
+
     RecoveryFile recovery() {
         return recovery;
     }
