@@ -9,13 +9,14 @@ import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
-import java.util.Set;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
  * Reads a shard's log from a replication slot on, for one {@link Subscriber}. It leaves out entries that had no effect: those that were
  * skipped or refused, and those whose conditions did not hold (see {@link io.quorate.statemachine.app.Application#tookEffect}). If an
- * earlier build applied an entry, its outcome is not known, and it is delivered unless it was skipped. Blocking; not thread-safe.
+ * earlier build applied an entry, its outcome is not known, and it is delivered unless it was skipped. {@link #withOutcomes} delivers
+ * all entries instead. Blocking; not thread-safe.
  */
 public final class Subscription {
     private static final Duration WAIT = Duration.ofSeconds(1);
@@ -28,8 +29,7 @@ public final class Subscription {
     private final ShardId shard;
     private final ShardDescriptor descriptor;
     private final String slot;
-    private final Predicate<LogEntry> filter;
-    private final Subscriber subscriber;
+    private final AuditSubscriber subscriber;
     private long next;
     private long confirmed;
 
@@ -47,11 +47,43 @@ public final class Subscription {
      */
     public Subscription(
             ClusterAdmin publisher, ShardId shard, String slot, Predicate<LogEntry> filter, Subscriber subscriber) {
+        this(publisher, shard, slot, new Effective(filter, subscriber));
+    }
+
+    /**
+     * Subscribes to all entries of the application, each with its outcome. Positions and errors are those of the constructor.
+     *
+     * @param slot an existing slot of the shard
+     */
+    public static Subscription withOutcomes(
+            ClusterAdmin publisher, ShardId shard, String slot, AuditSubscriber subscriber) {
+        return new Subscription(publisher, shard, slot, subscriber);
+    }
+
+    /** Passes on the wanted entries, except those that are known to have had no effect. */
+    private record Effective(Predicate<LogEntry> filter, Subscriber subscriber) implements AuditSubscriber {
+        @Override
+        public Lsn position() {
+            return subscriber.position();
+        }
+
+        @Override
+        public void take(List<AuditedEntry> entries, Lsn upTo) {
+            subscriber.take(
+                    entries.stream()
+                            .filter(each -> each.outcome() != AuditedEntry.Outcome.NO_EFFECT)
+                            .flatMap(each -> each.entry().stream())
+                            .filter(filter)
+                            .toList(),
+                    upTo);
+        }
+    }
+
+    private Subscription(ClusterAdmin publisher, ShardId shard, String slot, AuditSubscriber subscriber) {
         this.publisher = publisher;
         this.shard = shard;
         this.descriptor = publisher.find(shard);
         this.slot = slot;
-        this.filter = filter;
         this.subscriber = subscriber;
         this.confirmed = confirmed();
         long had = subscriber.position().value();
@@ -94,15 +126,10 @@ public final class Subscription {
         boolean any = slice.next().value() > next;
         if (any) {
             Lsn upTo = new Lsn(slice.next().value() - 1);
-            Set<Lsn> withoutEffect =
-                    publisher.outcomes(shard, slot, new Lsn(next), upTo).withoutEffect();
-            subscriber.take(
-                    slice.entries().stream()
-                            .filter(entry -> !withoutEffect.contains(entry.lsn()))
-                            .filter(filter)
-                            .toList(),
-                    upTo);
-            news = slice.entries().isEmpty() ? news : upTo.value();
+            List<AuditedEntry> entries =
+                    AuditedEntry.join(slice.entries(), publisher.outcomes(shard, slot, new Lsn(next), upTo));
+            subscriber.take(entries, upTo);
+            news = entries.isEmpty() ? news : upTo.value();
             next = slice.next().value();
         }
         if (!any || System.nanoTime() - confirmedNanos >= CONFIRM_EACH.toNanos()) {
