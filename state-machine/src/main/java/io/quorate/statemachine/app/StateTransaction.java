@@ -2,7 +2,10 @@ package io.quorate.statemachine.app;
 
 import io.quorate.wal.log.Bytes;
 
-/** What an apply function reads and writes; reads see the writes made before them. Valid during the call only. */
+/**
+ * What an apply function reads and writes; reads see the writes made before them. A scan does not see the
+ * writes of its own visitor. Valid during the call only.
+ */
 public interface StateTransaction extends StateView {
     /**
      * The version of the apply function that the log agreed on for this entry: do as that version does, whatever this build

@@ -105,9 +105,10 @@ public final class ReplicaStateMachine {
         gathered.clear();
         journaled.clear();
         batch = new StateBatch();
-        transaction = new BatchTransaction(store.view(Keyspace.USER), batch, Keyspace.USER, () -> system.versions()
-                .current()
-                .applyVersion());
+        transaction =
+                BatchTransaction.exclusive(store.view(Keyspace.USER), batch, Keyspace.USER, () -> system.versions()
+                        .current()
+                        .applyVersion());
     }
 
     /** What an application can apply in this build. */

@@ -106,7 +106,7 @@ public final class StoreEntryApplier implements EntryApplier {
     private List<ApplyResult> applyFresh(List<LogEntry> fresh) {
         StateBatch batch = new StateBatch();
         BatchTransaction transaction =
-                new BatchTransaction(store.view(Keyspace.USER), batch, Keyspace.USER, () -> system.versions()
+                BatchTransaction.exclusive(store.view(Keyspace.USER), batch, Keyspace.USER, () -> system.versions()
                         .current()
                         .applyVersion());
         List<ApplyResult> results = new ArrayList<>(fresh.size());

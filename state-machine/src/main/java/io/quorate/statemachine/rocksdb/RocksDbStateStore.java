@@ -100,19 +100,19 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
 
     @Override
     public void write(StateBatch batch, Position newPosition) {
-        write(encoder.encode(batch, newPosition), newPosition);
+        write(batch, encoder.encode(batch, newPosition), newPosition);
     }
 
     /** Writes one keyspace of a batch, and no position: the store is that of no position until the next whole write. */
     void writeAhead(StateBatch batch, Keyspace keyspace) {
-        write(encoder.encode(batch, keyspace), position);
+        write(batch, encoder.encode(batch, keyspace), position);
     }
 
-    private void write(byte[] encoded, Position newPosition) {
+    private void write(StateBatch batch, byte[] encoded, Position newPosition) {
         guard.enter();
         try {
             checkNotFailed();
-            database.write(encoded);
+            database.write(batch, encoded);
             position = newPosition;
             budget.wrote(encoded.length);
         } catch (RocksDBException e) {

@@ -8,8 +8,6 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /** Reads of one keyspace, latest or of a snapshot. Thread-safe; a use after closing is a named exception. */
@@ -67,28 +65,24 @@ final class RocksDbView implements StateView {
 
     @Override
     public void scan(Bytes from, Optional<Bytes> to, Visitor visitor) {
-        byte[] end = to.map(bound -> KeyLayout.stored(keyspace, bound)).orElseGet(() -> KeyLayout.end(keyspace));
         lease.enter();
-        try (Slice bound = new Slice(end);
-                ReadOptions bounded = new ReadOptions().setIterateUpperBound(bound)) {
-            snapshot.ifPresent(bounded::setSnapshot);
-            try (RocksIterator iterator = database.db().newIterator(bounded)) {
-                visit(iterator, from, visitor);
+        try {
+            Snapshot read = snapshot.orElseGet(database.db()::getSnapshot);
+            try {
+                new RangeScan(database, keyspace, read).run(from, to, (key, value) -> {
+                    lease.checkOpen();
+                    return visitor.visit(key, value);
+                });
+            } finally {
+                if (snapshot.isEmpty()) {
+                    database.db().releaseSnapshot(read);
+                }
             }
         } catch (RocksDBException e) {
             throw failed(e);
         } finally {
             lease.exit();
         }
-    }
-
-    private void visit(RocksIterator iterator, Bytes from, Visitor visitor) throws RocksDBException {
-        boolean wanted = true;
-        for (iterator.seek(KeyLayout.stored(keyspace, from)); wanted && iterator.isValid(); iterator.next()) {
-            lease.checkOpen();
-            wanted = visitor.visit(KeyLayout.given(iterator.key()), Bytes.wrap(iterator.value()));
-        }
-        iterator.status();
     }
 
     private StateStoreException failed(RocksDBException cause) {

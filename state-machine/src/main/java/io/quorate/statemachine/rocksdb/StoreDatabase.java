@@ -1,11 +1,14 @@
 package io.quorate.statemachine.rocksdb;
 
+import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateBatch;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import org.rocksdb.FlushOptions;
@@ -27,6 +30,7 @@ final class StoreDatabase implements AutoCloseable {
 
     private final Options options;
     private final RocksDB db;
+    private final Map<Keyspace, TombstoneRuns> tombstones = new EnumMap<>(Keyspace.class);
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final ReadOptions latest = new ReadOptions();
     private final FlushOptions flushLater =
@@ -37,6 +41,9 @@ final class StoreDatabase implements AutoCloseable {
     private StoreDatabase(Options options, RocksDB db) {
         this.options = options;
         this.db = db;
+        for (Keyspace keyspace : Keyspace.values()) {
+            tombstones.put(keyspace, new TombstoneRuns(db.getLatestSequenceNumber()));
+        }
     }
 
     /** Opens a live directory for reading and writing; RocksDB's own messages go there, too. */
@@ -100,10 +107,18 @@ final class StoreDatabase implements AutoCloseable {
         return position(db, read);
     }
 
-    void write(byte[] serializedBatch) throws RocksDBException {
+    TombstoneRuns tombstones(Keyspace keyspace) {
+        return tombstones.get(keyspace);
+    }
+
+    /** @param changes must include every put of the serialized batch */
+    void write(StateBatch changes, byte[] serializedBatch) throws RocksDBException {
+        tombstones.forEach((keyspace, runs) -> runs.beforeWrite(changes.changes(keyspace)));
         try (WriteBatch batch = new WriteBatch(serializedBatch)) {
             db.write(writeOptions, batch);
         }
+        long sequence = db.getLatestSequenceNumber();
+        tombstones.values().forEach(runs -> runs.afterWrite(sequence));
     }
 
     /** Native bytes of the memtables that a flush frees: not of those that only readers hold. */

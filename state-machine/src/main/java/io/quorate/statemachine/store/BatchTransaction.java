@@ -5,9 +5,7 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
 /**
@@ -23,6 +21,9 @@ public final class BatchTransaction implements StateTransaction {
     private final IntSupplier applyVersion;
     private final List<Undo> undo = new ArrayList<>();
 
+    /** Ranges in which the batch has a change for every key of the base. Only an exclusive transaction can keep them between scans. */
+    private Optional<KeyGaps> changedRanges = Optional.empty();
+
     /** For entries of apply version 1. */
     public BatchTransaction(StateView base, StateBatch batch, Keyspace keyspace) {
         this(base, batch, keyspace, () -> 1);
@@ -36,6 +37,17 @@ public final class BatchTransaction implements StateTransaction {
         this.keyspace = keyspace;
     }
 
+    /**
+     * Returns a transaction whose scans do not read the same deleted keys again and again. While it is in use, the base must not change, no
+     * other transaction may roll back changes of the batch, and no visitor may call {@link #rollback}.
+     */
+    public static BatchTransaction exclusive(
+            StateView base, StateBatch batch, Keyspace keyspace, IntSupplier applyVersion) {
+        BatchTransaction transaction = new BatchTransaction(base, batch, keyspace, applyVersion);
+        transaction.changedRanges = Optional.of(new KeyGaps());
+        return transaction;
+    }
+
     /** Keeps what was written so far: a later {@link #rollback} goes back to here. */
     public void savepoint() {
         undo.clear();
@@ -45,6 +57,9 @@ public final class BatchTransaction implements StateTransaction {
     public void rollback() {
         for (int i = undo.size() - 1; i >= 0; i--) {
             batch.restore(keyspace, undo.get(i).key(), undo.get(i).previous());
+            if (changedRanges.isPresent() && undo.get(i).previous() == null) {
+                changedRanges.get().exclude(undo.get(i).key());
+            }
         }
         undo.clear();
     }
@@ -72,34 +87,8 @@ public final class BatchTransaction implements StateTransaction {
 
     @Override
     public void scan(Bytes from, Optional<Bytes> to, Visitor visitor) {
-        TreeMap<Bytes, Optional<Bytes>> pending = new TreeMap<>();
-        for (Map.Entry<Bytes, Optional<Bytes>> change : batch.changes(keyspace).entrySet()) {
-            boolean before = to.isPresent() && change.getKey().compareTo(to.get()) >= 0;
-            if (change.getKey().compareTo(from) >= 0 && !before) {
-                pending.put(change.getKey(), change.getValue());
-            }
+        try (PendingChanges.Frozen pending = batch.freeze(keyspace)) {
+            new OverlayScan(pending, changedRanges.orElseGet(KeyGaps::new), from, to, visitor).run(base);
         }
-        boolean[] wanted = {true};
-        base.scan(from, to, (key, value) -> {
-            while (wanted[0] && !pending.isEmpty() && pending.firstKey().compareTo(key) < 0) {
-                wanted[0] = visitPending(pending, visitor);
-            }
-            if (wanted[0] && !pending.isEmpty() && pending.firstKey().equals(key)) {
-                wanted[0] = visitPending(pending, visitor);
-            } else if (wanted[0]) {
-                wanted[0] = visitor.visit(key, value);
-            }
-            return wanted[0];
-        });
-        while (wanted[0] && !pending.isEmpty()) {
-            wanted[0] = visitPending(pending, visitor);
-        }
-    }
-
-    private static boolean visitPending(TreeMap<Bytes, Optional<Bytes>> pending, Visitor visitor) {
-        Map.Entry<Bytes, Optional<Bytes>> first = pending.pollFirstEntry();
-        return first.getValue()
-                .map(value -> visitor.visit(first.getKey(), value))
-                .orElse(true);
     }
 }

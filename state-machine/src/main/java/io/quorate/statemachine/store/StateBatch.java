@@ -1,9 +1,7 @@
 package io.quorate.statemachine.store;
 
 import io.quorate.wal.log.Bytes;
-import java.util.Collections;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,20 +11,20 @@ import java.util.Optional;
  * <p>A value of {@link Optional#empty()} removes its key.
  */
 public final class StateBatch {
-    private final EnumMap<Keyspace, Map<Bytes, Optional<Bytes>>> changes = new EnumMap<>(Keyspace.class);
+    private final EnumMap<Keyspace, PendingChanges> changes = new EnumMap<>(Keyspace.class);
     private long bytes;
 
     /** An empty one. */
     public StateBatch() {
         for (Keyspace keyspace : Keyspace.values()) {
-            changes.put(keyspace, new HashMap<>());
+            changes.put(keyspace, new PendingChanges());
         }
     }
 
     /** Sets a key, or removes it; returns what the batch held for it before: null if it held nothing. */
     Optional<Bytes> set(Keyspace keyspace, Bytes key, Optional<Bytes> value) {
         bytes += key.length() + value.map(Bytes::length).orElse(0);
-        return changes.get(keyspace).put(key, value);
+        return changes.get(keyspace).set(key, value);
     }
 
     /** Puts a value under a key; the last change of a key counts. */
@@ -41,7 +39,7 @@ public final class StateBatch {
 
     /** Changes of a keyspace, in no particular order. */
     public Map<Bytes, Optional<Bytes>> changes(Keyspace keyspace) {
-        return Collections.unmodifiableMap(changes.get(keyspace));
+        return changes.get(keyspace).asMap();
     }
 
     /** Bytes of keys and values that were put in, overwritten ones included. */
@@ -50,10 +48,10 @@ public final class StateBatch {
     }
 
     void restore(Keyspace keyspace, Bytes key, Optional<Bytes> previous) {
-        if (previous == null) {
-            changes.get(keyspace).remove(key);
-        } else {
-            changes.get(keyspace).put(key, previous);
-        }
+        changes.get(keyspace).set(key, previous);
+    }
+
+    PendingChanges.Frozen freeze(Keyspace keyspace) {
+        return changes.get(keyspace).freeze();
     }
 }

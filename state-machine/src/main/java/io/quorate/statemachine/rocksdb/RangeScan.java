@@ -1,0 +1,121 @@
+package io.quorate.statemachine.rocksdb;
+
+import static io.quorate.statemachine.store.KeyGaps.isBefore;
+import static io.quorate.statemachine.store.KeyGaps.successor;
+
+import io.quorate.statemachine.app.StateView.Visitor;
+import io.quorate.statemachine.store.KeyGaps;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.wal.log.Bytes;
+import java.util.Optional;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
+
+/**
+ * One scan of a snapshot, which jumps over the known {@link TombstoneRuns} and finds new ones. RocksDB stops the iterator when one step passes
+ * too many dead entries. The scan then looks for the next key, records the run, and goes on from there.
+ */
+final class RangeScan {
+    private static final int MAX_DEAD_ENTRIES = 32;
+    private static final int UNLIMITED = 0;
+
+    /** Recording a short run costs more than crossing it, so a long scan records only its first ones. */
+    private static final int MAX_NEW_RUNS = 4;
+
+    private final RocksDB db;
+    private final Keyspace keyspace;
+    private final TombstoneRuns runs;
+    private final Snapshot snapshot;
+    private final long sequence;
+    private Optional<Bytes> lastVisited = Optional.empty();
+
+    RangeScan(StoreDatabase database, Keyspace keyspace, Snapshot snapshot) {
+        this.db = database.db();
+        this.keyspace = keyspace;
+        this.runs = database.tombstones(keyspace);
+        this.snapshot = snapshot;
+        this.sequence = snapshot.getSequenceNumber();
+    }
+
+    void run(Bytes from, Optional<Bytes> to, Visitor visitor) throws RocksDBException {
+        Bytes end = to.orElse(KeyGaps.END);
+        Bytes start = runs.skip(from, sequence);
+        for (int newRuns = 0; isBefore(start, end); newRuns++) {
+            boolean limited = newRuns < MAX_NEW_RUNS;
+            try (Slice bound = new Slice(stored(end));
+                    ReadOptions options = options(bound, limited ? MAX_DEAD_ENTRIES : UNLIMITED);
+                    RocksIterator iterator = db.newIterator(options)) {
+                visit(iterator, start, end, visitor);
+                return;
+            } catch (RocksDBException e) {
+                if (!limited || e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+                    throw e;
+                }
+            }
+            Bytes runStart = lastVisited.map(KeyGaps::successor).orElse(from);
+            start = firstKey(runStart, end);
+            runs.found(runStart, start, sequence);
+        }
+    }
+
+    private void visit(RocksIterator iterator, Bytes start, Bytes end, Visitor visitor) throws RocksDBException {
+        Bytes nextRun = start;
+        iterator.seek(stored(start));
+        while (iterator.isValid()) {
+            Bytes key = KeyLayout.given(iterator.key());
+            lastVisited = Optional.of(key);
+            if (!visitor.visit(key, Bytes.wrap(iterator.value()))) {
+                return;
+            }
+            if (!isBefore(key, nextRun)) {
+                nextRun = runs.nextStart(key);
+            }
+            if (nextRun == KeyGaps.END || isBefore(successor(key), nextRun)) {
+                iterator.next();
+                continue;
+            }
+            Bytes afterRun = runs.skip(nextRun, sequence);
+            if (!isBefore(afterRun, end)) {
+                return;
+            }
+            iterator.seek(stored(afterRun));
+        }
+        iterator.status();
+    }
+
+    /** Returns the first key of a range, or else its end. It reads only what lies between the known runs. */
+    private Bytes firstKey(Bytes from, Bytes end) throws RocksDBException {
+        Bytes start = runs.skip(from, sequence);
+        while (isBefore(start, end)) {
+            Bytes nextRun = runs.nextStart(start);
+            Bytes stop = isBefore(nextRun, end) ? nextRun : end;
+            try (Slice bound = new Slice(stored(stop));
+                    ReadOptions options = options(bound, UNLIMITED);
+                    RocksIterator iterator = db.newIterator(options)) {
+                iterator.seek(stored(start));
+                if (iterator.isValid()) {
+                    return KeyLayout.given(iterator.key());
+                }
+                iterator.status();
+            }
+            start = runs.skip(stop, sequence);
+        }
+        return end;
+    }
+
+    private ReadOptions options(Slice bound, int maxDeadEntries) {
+        return new ReadOptions()
+                .setSnapshot(snapshot)
+                .setIterateUpperBound(bound)
+                .setMaxSkippableInternalKeys(maxDeadEntries);
+    }
+
+    private byte[] stored(Bytes bound) {
+        return bound == KeyGaps.END ? KeyLayout.end(keyspace) : KeyLayout.stored(keyspace, bound);
+    }
+}

@@ -1,0 +1,123 @@
+package io.quorate.statemachine.rocksdb;
+
+import static io.quorate.wal.log.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.store.BatchTransaction;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.log.Bytes;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Counts the work of short scans in a transaction: the entries that RocksDB steps over, and the bytes that the thread allocates. */
+class ScanWorkTest {
+    private static final int QUEUES = 8;
+
+    @TempDir
+    private Path directory;
+
+    private enum Workload {
+        PUT_AND_PEEK,
+        EMPTY_QUEUE,
+        QUEUE_WITH_BACKLOG,
+        QUEUE_AFTER_A_PERMANENT_KEY,
+        QUEUE_WITH_REFUSALS,
+        SEVERAL_QUEUES,
+        STACK,
+        PRIORITY_QUEUE
+    }
+
+    private record Work(long steps, long bytes) {}
+
+    @ParameterizedTest
+    @EnumSource
+    void theWorkForAnEntryGrowsNeitherWithTheBatchNorWithTheHistory(Workload workload) throws RocksDBException {
+        try (RocksDbStateStoreFactory factory =
+                        new RocksDbStateStoreFactory(new RocksDbMemory(32 << 20, 16 << 20, 4 << 20, 2));
+                RocksDB counters = RocksDB.open(directory.resolve("counters").toString())) {
+            counters.setPerfLevel(
+                    PerfLevel.ENABLE_COUNT); // The counters belong to the thread, and cover every database.
+            for (int batchEntries : List.of(1, 2000)) {
+                try (StateStore store = factory.open(directory.resolve("store" + batchEntries), Optional.empty())) {
+                    Work work = run(workload, store, batchEntries, counters.getPerfContext());
+                    assertThat(work.steps())
+                            .as("steps for an entry in batches of %d", batchEntries)
+                            .isLessThan(100);
+                    assertThat(work.bytes())
+                            .as("bytes for an entry in batches of %d", batchEntries)
+                            .isLessThan(16_000);
+                    assertThat(counters.getPerfContext().getSeekOnMemtableCount())
+                            .as("the counters are on")
+                            .isPositive();
+                }
+            }
+        }
+    }
+
+    private static Work run(Workload workload, StateStore store, int batchEntries, PerfContext counters) {
+        int entries = 6000;
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        counters.reset();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (int first = 0; first < entries; first += batchEntries) {
+            StateBatch batch = new StateBatch();
+            BatchTransaction transaction =
+                    BatchTransaction.exclusive(store.view(Keyspace.USER), batch, Keyspace.USER, () -> 1);
+            for (int i = first; i < first + batchEntries; i++) {
+                apply(workload, transaction, i);
+            }
+            store.write(batch, States.position(first));
+        }
+        return new Work(
+                (counters.getInternalDeleteSkippedCount() + counters.getInternalKeySkippedCount()) / entries,
+                (threads.getCurrentThreadAllocatedBytes() - before) / entries);
+    }
+
+    private static void apply(Workload workload, BatchTransaction transaction, int i) {
+        int queue = workload == Workload.SEVERAL_QUEUES ? i % QUEUES : 0;
+        int rank =
+                switch (workload) {
+                    case STACK -> 100_000 - i;
+                    case PRIORITY_QUEUE -> i * 7919 % 10_007;
+                    default -> i;
+                };
+        transaction.put(utf8(queue + "/" + (1_000_000 + rank)), Bytes.EMPTY);
+        if (workload == Workload.QUEUE_AFTER_A_PERMANENT_KEY) {
+            transaction.put(utf8("0"), Bytes.EMPTY);
+        }
+        if (workload == Workload.PUT_AND_PEEK) {
+            transaction.scan(Bytes.EMPTY, Optional.empty(), (key, value) -> false);
+        } else if (workload == Workload.EMPTY_QUEUE || i >= 2000) {
+            pop(transaction, queue);
+        }
+        if (workload == Workload.QUEUE_WITH_REFUSALS) {
+            transaction.savepoint();
+            pop(transaction, queue);
+            pop(transaction, queue);
+            transaction.rollback();
+        }
+    }
+
+    private static void pop(StateTransaction transaction, int queue) {
+        transaction.scan(utf8("" + queue), Optional.of(utf8("" + (queue + 1))), (key, value) -> {
+            boolean permanent = key.length() == 1;
+            if (!permanent) {
+                transaction.delete(key);
+            }
+            return permanent;
+        });
+    }
+}
