@@ -69,6 +69,10 @@ final class Dispatcher {
     }
 
     private HttpReply route(Request request) throws IOException {
+        if (request.getHttpURI().getFragment() != null) {
+            throw new HttpProblem(
+                    400, "MALFORMED", "the URL has a fragment; in a key, send '#' as %23 or use encoding=base64url");
+        }
         String path = Objects.requireNonNullElse(request.getHttpURI().getPath(), "");
         String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
         List<String> allowed = new ArrayList<>();

@@ -11,12 +11,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
-import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
@@ -121,8 +119,7 @@ public final class NodeHttpServer implements AutoCloseable {
         http.setIdleTimeout(CLIENT_TIMEOUT.toMillis());
         http.setHeaderCacheCaseSensitive(true); // tokens differ by case
         // A key may hold any bytes. Routes match the raw path and none maps it to a file, so no path is ambiguous here.
-        http.setUriCompliance(UriCompliance.UNSAFE.without(
-                "KEYS", UriCompliance.Violation.USER_INFO, UriCompliance.Violation.FRAGMENT));
+        http.setUriCompliance(JettyVersions.anyPath());
         // Probes and scrapers use addresses that the certificate need not name. RequestGuard checks the host for the
         // other routes.
         tls.ifPresent(secured -> http.addCustomizer(new SecureRequestCustomizer(false)));
@@ -139,9 +136,7 @@ public final class NodeHttpServer implements AutoCloseable {
         connector.setIdleTimeout(KEEP_ALIVE_MILLIS);
         connector.setAcceptQueueSize(MAX_CONNECTIONS);
         server.addConnector(connector);
-        NetworkConnectionLimit limit = new NetworkConnectionLimit(MAX_CONNECTIONS, connector);
-        limit.setEndPointIdleTimeout(KEEP_ALIVE_AT_LIMIT_MILLIS);
-        server.addBean(limit);
+        JettyVersions.limitConnections(connector, MAX_CONNECTIONS, KEEP_ALIVE_AT_LIMIT_MILLIS);
         return connector;
     }
 

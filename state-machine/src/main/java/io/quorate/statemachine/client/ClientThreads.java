@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.raft.compat.RatisCompatibility;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +36,11 @@ public final class ClientThreads implements AutoCloseable {
         if (threads < 1) {
             throw new IllegalArgumentException("threads " + threads + " < 1");
         }
-        return new ClientThreads(NettyUtils.newEventLoopGroup("quorate-client", threads, true));
+        try {
+            return new ClientThreads(NettyUtils.newEventLoopGroup("quorate-client", threads, true));
+        } catch (NoClassDefFoundError | IncompatibleClassChangeError e) {
+            throw RatisCompatibility.explain(e);
+        }
     }
 
     /** The thread of the next client. */

@@ -32,6 +32,7 @@ import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.raft.TlsManagers;
+import io.quorate.statemachine.raft.compat.RatisCompatibility;
 import io.quorate.statemachine.service.AccessGate;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
@@ -191,6 +192,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private QuorateNode(NodeConfig config, HostOpening opening, Closeable own) throws IOException {
+        RatisCompatibility.checkForNode();
         this.config = config;
         this.own = own;
         this.opening = opening;

@@ -76,6 +76,11 @@ public final class RatisCompatibility {
         refuse(ForOwnServer.REFUSAL);
     }
 
+    /** Names the cause of a failure to link to Ratis. A client uses no internals of Ratis, so it accepts any version that links. */
+    public static IllegalStateException explain(LinkageError failure) {
+        return new IllegalStateException(refusal(versions(), List.of(String.valueOf(failure.getMessage()))), failure);
+    }
+
     private static void refuse(Optional<String> refusal) throws IOException {
         if (refusal.isPresent()) {
             throw new IOException(refusal.get());
@@ -83,21 +88,30 @@ public final class RatisCompatibility {
     }
 
     private static Optional<String> inspect(boolean seriesRequired, Stream<Requirement> required) {
-        Map<String, String> versions = new TreeMap<>();
-        ARTIFACTS.forEach((artifact, type) ->
-                RatisClasses.version(artifact, type).ifPresent(version -> versions.put(artifact, version)));
+        Map<String, String> versions = versions();
         List<String> missing = required.flatMap(each -> each.missing().stream()).toList();
         boolean inSeries = versions.values().stream().allMatch(version -> version.startsWith(SERIES));
         if (!missing.isEmpty() || seriesRequired && !inSeries) {
-            return Optional.of("unsupported Apache Ratis on the class path: found " + describe(versions)
-                    + ", but Quorate supports " + SUPPORTED
-                    + (missing.isEmpty() ? "" : "; missing: " + String.join("; ", missing))
-                    + ". Use version " + SUPPORTED + " of all Ratis artifacts except ratis-thirdparty-misc");
+            return Optional.of(refusal(versions, missing));
         }
         if (!versions.values().stream().allMatch(SUPPORTED::equals)) {
             log.warn("found Apache Ratis {}, but Quorate is tested only with {}", describe(versions), SUPPORTED);
         }
         return Optional.empty();
+    }
+
+    private static Map<String, String> versions() {
+        Map<String, String> versions = new TreeMap<>();
+        ARTIFACTS.forEach((artifact, type) ->
+                RatisClasses.version(artifact, type).ifPresent(version -> versions.put(artifact, version)));
+        return versions;
+    }
+
+    private static String refusal(Map<String, String> versions, List<String> missing) {
+        return "unsupported Apache Ratis on the class path: found " + describe(versions)
+                + ", but Quorate supports " + SUPPORTED
+                + (missing.isEmpty() ? "" : "; missing: " + String.join("; ", missing))
+                + ". Use version " + SUPPORTED + " of all Ratis artifacts except ratis-thirdparty-misc";
     }
 
     private static String describe(Map<String, String> versions) {

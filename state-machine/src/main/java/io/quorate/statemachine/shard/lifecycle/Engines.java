@@ -39,11 +39,12 @@ final class Engines {
         }
     }
 
-    /** Returns the built-in provider and those that {@link ServiceLoader} finds. */
+    /** Returns the built-in provider, those that {@link ServiceLoader} finds, and the {@link BundledEngines}. */
     static List<EngineProvider> discover(EngineProvider builtIn) {
         List<EngineProvider> found = new ArrayList<>(List.of(builtIn));
         ServiceLoader.load(EngineProvider.class, EngineProvider.class.getClassLoader())
                 .forEach(found::add);
+        found.addAll(BundledEngines.missingFrom(found));
         return found;
     }
 

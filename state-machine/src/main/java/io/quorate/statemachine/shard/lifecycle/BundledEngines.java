@@ -1,0 +1,39 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.wal.engine.EngineProvider;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+
+/**
+ * Finds Quorate's own engines by their class names. Their service files have the same path, so a tool that merges jars, such as
+ * maven-shade with its defaults, keeps only one of them.
+ */
+final class BundledEngines {
+    private static final Map<String, String> CLASSES = Map.of(
+            "paxos", "io.quorate.paxos.engine.PaxosProvider",
+            "gossip", "io.quorate.gossip.engine.GossipProvider");
+
+    private BundledEngines() {}
+
+    /** Returns the engines that are on the class path, and whose names none of the listed providers has. */
+    static List<EngineProvider> missingFrom(List<EngineProvider> listed) {
+        return CLASSES.entrySet().stream()
+                .filter(engine -> listed.stream().map(EngineProvider::name).noneMatch(engine.getKey()::equals))
+                .flatMap(engine -> load(engine.getValue()).stream())
+                .toList();
+    }
+
+    private static Optional<EngineProvider> load(String className) {
+        try {
+            Class<?> type = Class.forName(className, true, EngineProvider.class.getClassLoader());
+            return Optional.of(
+                    type.asSubclass(EngineProvider.class).getConstructor().newInstance());
+        } catch (ClassNotFoundException absent) {
+            return Optional.empty();
+        } catch (ReflectiveOperationException e) {
+            throw new ServiceConfigurationError("cannot create the engine provider " + className, e);
+        }
+    }
+}
