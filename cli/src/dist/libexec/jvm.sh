@@ -42,9 +42,54 @@ find_java() {
     [ "$major" -lt 24 ] || access='--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow'
 }
 
+# The JVM reads the first of these before its command line, so the launcher's options would override them.
+early_options=" ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
+user_options="$early_options ${QUORATE_JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
+
+# Succeeds if the options in $1 name a file of options, which may contain any option.
+names_option_file() {
+    case $1 in
+        *[[:space:]]@* | *VMOptionsFile=* | *-XX:Flags=*) return 0 ;;
+    esac
+    return 1
+}
+
+# Sets $quick to the options with which a short run starts fastest, except where the user has chosen. The JVM refuses two collectors.
+choose_quick_options() {
+    quick=
+    if names_option_file "$user_options"; then
+        return
+    fi
+    case $user_options in
+        *Tiered*) ;;
+        *) quick=-XX:TieredStopAtLevel=1 ;;
+    esac
+    case $user_options in
+        *-XX:[+-]Use*GC* | *AggressiveHeap*) ;;
+        *) quick="$quick -XX:+UseSerialGC" ;;
+    esac
+}
+
+# Shows on descriptor 3 the steps that process $1 writes to the file $2. Without a new step, the process prints its threads and is killed.
+watch_steps() {
+    seconds=0 idle=0 last=
+    while [ $((idle += 1)) -le 180 ]; do
+        sleep 1
+        kill -0 "$1" 2>/dev/null || return 0
+        step=$(sed -n '/^step /h;${x;p;}' "$2" 2>/dev/null) || return 0
+        [ "$step" = "$last" ] || idle=0
+        last=$step
+        [ $(((seconds += 1) % 10)) -ne 0 ] || printf 'quorate: recording classes, %s\n' "${step:-starting}" >&3
+    done
+    echo 'no progress for three minutes'
+    kill -QUIT "$1"
+    sleep 1
+    kill -9 "$1"
+}
+
 # Runs a small cluster from the installation $1, and writes the classes that it loads to the file $archive in it: quorate.jsa (class
 # data sharing), or from Java 25 on quorate.aot (an AOT cache, which also holds profiles for the compilers).
-# After a minute, the cluster prints its threads and is killed. The file is replaced by a rename, because running nodes have it mapped.
+# Progress goes to descriptor 3. The file is replaced by a rename, because running nodes have it mapped.
 archive_classes() {
     installation=$1
     scratch=$installation/rehearsal
@@ -54,30 +99,23 @@ archive_classes() {
         set -- -XX:AOTCacheOutput="$scratch/$archive" -Xmx512m -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
     else
         archive=quorate.jsa
-        set -- -XX:ArchiveClassesAtExit="$scratch/$archive" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC
+        choose_quick_options
+        # shellcheck disable=SC2086 # several options are meant to be split
+        set -- -XX:ArchiveClassesAtExit="$scratch/$archive" $quick
     fi
     rm -rf "$scratch"
-    mkdir "$scratch" || return
+    mkdir "$scratch" && touch "$scratch/steps" || return
     # The user's credentials are for another cluster.
     # shellcheck disable=SC2086 # several options are meant to be split
     env -u QUORATE_TLS_CA -u QUORATE_TLS_CERT -u QUORATE_TLS_KEY -u QUORATE_TOKEN -u QUORATE_TOKEN_FILE \
         "$java" "$@" $access -Xlog:disable \
-        -cp "$installation/quorate.jar" io.quorate.cli.rehearsal.Rehearsal "$scratch/nodes" </dev/null &
+        -cp "$installation/quorate.jar" io.quorate.cli.rehearsal.Rehearsal "$scratch/nodes" </dev/null >>"$scratch/steps" &
     rehearsal=$!
-    (
-        seconds=0
-        while [ $((seconds += 1)) -le 60 ]; do
-            sleep 1
-            kill -0 $rehearsal 2>/dev/null || exit 0
-        done
-        echo 'not done within a minute'
-        kill -QUIT $rehearsal
-        sleep 1
-        kill -9 $rehearsal
-    ) &
+    watch_steps $rehearsal "$scratch/steps" &
     wait $rehearsal && [ -s "$scratch/$archive" ] && rm -f "$installation/quorate.jsa" "$installation/quorate.aot" &&
         mv "$scratch/$archive" "$installation/$archive" && status=0 || status=$?
     rehearsal=
+    cat "$scratch/steps"
     rm -rf "$scratch"
     return "$status"
 }
@@ -85,13 +123,31 @@ archive_classes() {
 # Succeeds if the installation $1 has an AOT cache that this JVM may be given. The JVM would refuse to start with both that cache and
 # an option of class data sharing, which a file of options might contain too.
 has_aot_cache() {
-    case " ${QUORATE_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
-        *-Xshare:* | *SharedArchive* | *ArchiveClasses* | *ClassList* | *-XX:AOT* | *' @'* | *VMOptionsFile=* | *-XX:Flags=*) return 1 ;;
+    case $user_options in
+        *-Xshare:* | *SharedArchive* | *ArchiveClasses* | *ClassList* | *-XX:AOT*) return 1 ;;
     esac
-    [ "$major" -ge 25 ] && [ -s "$1/quorate.aot" ]
+    ! names_option_file "$user_options" && [ "$major" -ge 25 ] && [ -s "$1/quorate.aot" ]
+}
+
+# Succeeds if the installation $1 has a class archive, and the user has not set up class data sharing in another way.
+has_class_archive() {
+    case $user_options in
+        *-Xshare:o* | *SharedArchive* | *ArchiveClasses* | *-XX:AOT*) return 1 ;;
+    esac
+    [ -s "$1/quorate.jsa" ]
+}
+
+# Sets $quiet to the options that silence the JVM's log tags in $1, and that keep the logs which the user has asked for.
+choose_quiet_options() {
+    quiet=-Xlog:$1
+    case $early_options in
+        *-Xlog* | *-verbose*) ;;
+        *) names_option_file "$early_options" || quiet="-Xlog:disable -Xlog:all=error:stderr -Xlog:$1:stderr" ;;
+    esac
 }
 
 # Replaces this shell with the command of the installation $1. The other arguments are the user's.
+# shellcheck disable=SC2086 # several options are meant to be split
 launch() {
     installation=$1
     shift
@@ -102,22 +158,24 @@ launch() {
             *) command=$word && break ;;
         esac
     done
-    set -- -jar "$installation/quorate.jar" "$@"
+    # The user's options come last, so that they win. A star in an option is not a file pattern.
+    set -f
+    set -- ${QUORATE_JAVA_OPTS:-} -jar "$installation/quorate.jar" "$@"
     # Short commands start fastest with the quick compiler only; long-running ones need both compilers.
     case $command in
         node | bench) ;;
-        *) set -- -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@" ;;
+        *) choose_quick_options && set -- $quick "$@" ;;
     esac
     # The JVM ignores a class archive that another JVM made, and would say so at each command.
     if has_aot_cache "$installation"; then
-        set -- -XX:AOTCache="$installation/quorate.aot" -Xlog:disable -Xlog:all=error:stderr '-Xlog:cds*=off,aot*=off:stderr' "$@"
-    elif [ -s "$installation/quorate.jsa" ]; then
-        set -- -XX:SharedArchiveFile="$installation/quorate.jsa" -Xshare:auto \
-            -Xlog:disable -Xlog:all=error:stderr '-Xlog:cds*=off:stderr' "$@"
+        choose_quiet_options 'cds*=off,aot*=off'
+        set -- -XX:AOTCache="$installation/quorate.aot" $quiet "$@"
+    elif has_class_archive "$installation"; then
+        choose_quiet_options 'cds*=off'
+        set -- -XX:SharedArchiveFile="$installation/quorate.jsa" -Xshare:auto $quiet "$@"
     fi
     # glibc makes up to eight arenas per core, and each keeps the freed RocksDB memtables of its own threads.
     export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-4}"
     export QUORATE_HOME="${root:?}"
-    # shellcheck disable=SC2086 # several options are meant to be split
-    exec "$java" ${QUORATE_JAVA_OPTS:-} $access "$@"
+    exec "$java" $access "$@"
 }

@@ -6,6 +6,7 @@ import io.quorate.cli.local.LogFeed;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
+import io.quorate.cli.process.TrialJvm;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -36,7 +37,7 @@ public final class Demo {
     static final ShardId SHARD = new ShardId("demo");
     private static final int NODES = 4;
     /** For nodes that live for less than a minute: what the second compiler makes of their code would come too late, and cost more. */
-    static final List<String> JVM_ARGS = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    static final List<String> JVM_ARGS = TrialJvm.options(System.getenv());
 
     private interface Step {
         void run() throws IOException, InterruptedException;

@@ -3,6 +3,7 @@ package io.quorate.cli.local;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.ProcessCluster;
+import io.quorate.cli.process.TrialJvm;
 import io.quorate.server.ui.TopologyPage;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
 public final class DevCluster {
     private static final int NODES = 3;
     private static final ShardId SHARD = new ShardId("orders");
-    private static final List<String> JVM_ARGS = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    private static final List<String> JVM_ARGS = TrialJvm.options(System.getenv());
     private static final Duration START = Duration.ofSeconds(60);
 
     /** Long enough to watch the failover on the page. */

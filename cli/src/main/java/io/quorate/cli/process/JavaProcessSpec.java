@@ -32,9 +32,16 @@ public record JavaProcessSpec(
     private static final String ARCHIVE = "-XX:SharedArchiveFile=";
     private static final String AOT_CACHE = "-XX:AOTCache=";
 
-    /** An AOT cache fits only a JVM with the same access options. */
+    /** An AOT cache fits only a JVM with the same access options. The user's log options are left out: a child would replace their files. */
     private static final List<String> INHERITED = List.of(
-            ARCHIVE, AOT_CACHE, "-Xshare:", "-Xlog:", "--enable-native-access=", "--sun-misc-unsafe-memory-access=");
+            ARCHIVE,
+            AOT_CACHE,
+            "-Xshare:",
+            "-Xlog:disable",
+            "-Xlog:all=error:stderr",
+            "-Xlog:cds*=off",
+            "--enable-native-access=",
+            "--sun-misc-unsafe-memory-access=");
 
     /** The JVM refuses to start with an AOT cache and one of these options, which a file of options might contain too. */
     private static final Pattern OWN_ARCHIVE =

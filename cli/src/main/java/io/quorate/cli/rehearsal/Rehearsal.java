@@ -26,13 +26,15 @@ public final class Rehearsal {
     private static final int NODES = 3;
 
     /** On a busy machine a command may meet an election. Each command here is safe to repeat. */
-    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(1);
 
     private final Path directory;
     /** Where nodes listen, then where their pages are. */
     private final List<String> addresses;
 
     private final List<NodeDaemon> nodes = new ArrayList<>();
+
+    private int steps;
 
     private Rehearsal(Path directory) {
         this.directory = directory;
@@ -80,6 +82,7 @@ public final class Rehearsal {
             quorate("kv", "put", "r", "key", "a third");
             start(NODES);
             quorate("log", "tail", "r", "--from", "1");
+            report("stopping the nodes and writing the archive");
         } finally {
             for (NodeDaemon node : nodes) {
                 node.close();
@@ -87,7 +90,13 @@ public final class Rehearsal {
         }
     }
 
+    /** The launcher shows these lines, and ends a rehearsal that stops printing them. */
+    private void report(String step) {
+        System.out.println("step " + ++steps + ": " + step);
+    }
+
     private void start(int node) throws IOException {
+        report("starting n" + node);
         Path file = directory.resolve("n" + node + ".yaml");
         Files.writeString(
                 file,
@@ -98,6 +107,7 @@ public final class Rehearsal {
     }
 
     private void quorate(String... command) {
+        report(String.join(" ", command));
         List<String> words = new ArrayList<>(List.of(command));
         words.addAll(List.of("--server", String.join(",", addresses.subList(0, NODES))));
         StringWriter err = new StringWriter();

@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +61,7 @@ class LauncherTest {
                 cp '%2$s' '%1$s/cli/target/lib/quorate-wal-1.0.jar'
                 cp '%2$s' '%1$s/cli/target/lib/other-1.0.jar'
                 touch '%1$s/cli/target/quorate-cli-1.0-sources.jar'
+                echo '[INFO] Building Quorate WAL 1.0    [3/9]'
                 echo run >> '%3$s'
                 """.formatted(root, temp.resolve("built.jar"), temp.resolve("runs")));
         executable(maven);
@@ -73,7 +75,7 @@ class LauncherTest {
     void firstUseBuildsAndSaysSoAndTheSecondDoesNot() throws Exception {
         CommandRun first = launch("--version");
         assertThat(first.status()).isZero();
-        assertThat(first.err()).contains("first use, building", "built");
+        assertThat(first.err()).contains("first use, building", "building module [3/9]", "built");
         assertThat(first.out()).startsWith("quorate ");
 
         CommandRun second = launch("--version");
@@ -90,16 +92,9 @@ class LauncherTest {
         assertThat(first.status()).isZero();
         Path build = root.resolve("target/dist/1");
         assertThat(build.resolve("rehearsal")).doesNotExist();
-        if (first.err().contains("no archive of classes was made")) {
-            assertThat(root.resolve("target/dist/rehearsal.log"))
-                    .as("the machine was too busy, and nothing else")
-                    .content()
-                    .contains("not done within a minute");
-            assertThat(build.resolve("quorate.jsa")).doesNotExist();
-        } else {
-            assertThat(build.resolve(Runtime.version().feature() < 25 ? "quorate.jsa" : "quorate.aot"))
-                    .isNotEmptyFile();
-        }
+        assertThat(build.resolve(Runtime.version().feature() < 25 ? "quorate.jsa" : "quorate.aot"))
+                .as(() -> text(root.resolve("target/dist/rehearsal.log")))
+                .isNotEmptyFile();
         assertThat(launch("--version").out()).isEqualTo(first.out());
     }
 
@@ -324,6 +319,52 @@ class LauncherTest {
         environment.put("QUORATE_ARCHIVE", "classes");
         run(home.resolve("bin/quorate-optimize"));
         assertThat(run(quorate, "node").out()).contains("SharedArchiveFile").doesNotContain(cache);
+    }
+
+    @Test
+    void theUsersCollectorAndGcLogAreKeptWhereverTheyAreGiven() throws Exception {
+        launch("--version");
+        Files.writeString(root.resolve("target/dist/1/quorate.jsa"), "no archive");
+        Path log = temp.resolve("gc.log");
+        String options = "-XX:+UseParallelGC -XX:TieredStopAtLevel=2 -XX:+PrintCommandLineFlags -Xlog:gc*:file=" + log;
+        Path file = Files.writeString(temp.resolve("options"), options);
+        for (String variable : List.of("QUORATE_JAVA_OPTS", "JAVA_TOOL_OPTIONS")) {
+            for (String value : List.of(options, "-XX:VMOptionsFile=" + file)) {
+                environment.put(variable, value);
+                CommandRun run = launch("--version");
+                assertThat(run.status()).as(run.toString()).isZero();
+                assertThat(run.out()).contains("TieredStopAtLevel=2");
+                assertThat(log).content().as(variable + "=" + value).contains("Using Parallel");
+                Files.delete(log);
+            }
+            environment.remove(variable);
+        }
+    }
+
+    /** The launcher counts seconds by calling sleep. This one returns at once, and takes a step at every hundredth of its first 400 calls. */
+    @Test
+    void theRehearsalIsEndedOnlyWhenItsStepsStop() throws Exception {
+        Path bin = Files.createDirectories(temp.resolve("jdk/bin"));
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        executable(Files.writeString(bin.resolve("javac"), "#!/bin/sh\n"));
+        executable(Files.writeString(
+                bin.resolve("java"), "#!/bin/sh\ncase \"$*\" in *Rehearsal*) exec /bin/sleep 600 ;; esac\n"));
+        executable(Files.writeString(bin.resolve("sleep"), """
+                #!/bin/sh
+                read -r now <"$CLOCK"
+                echo $((now + 1)) >"$CLOCK"
+                case $now in [1-4]00) echo "step $now" >>"$STEPS" ;; esac
+                """));
+        environment.remove("QUORATE_ARCHIVE");
+        environment.put("CLOCK", Files.writeString(temp.resolve("clock"), "0\n").toString());
+        environment.put("STEPS", root.resolve("target/dist/1/rehearsal/steps").toString());
+        environment.put("JAVA_HOME", bin.getParent().toString());
+        environment.put("PATH", bin + File.pathSeparator + System.getenv("PATH"));
+
+        CommandRun run = launch("--version");
+
+        assertThat(run.err()).contains("recording classes, step 400", "no archive of classes was made");
+        assertThat(root.resolve("target/dist/rehearsal.log")).content().contains("no progress for three minutes");
     }
 
     private CommandRun launch(String... args) throws Exception {

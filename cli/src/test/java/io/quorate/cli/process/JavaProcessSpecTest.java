@@ -59,4 +59,17 @@ class JavaProcessSpecTest {
                 .isThrownBy(() -> new JavaProcessSpec("n1", "", List.of(), List.of(), Map.of(), log))
                 .withMessageContaining("n1");
     }
+
+    @Test
+    void aChildDoesNotWriteToTheGcLogOfItsParent() {
+        assertThat(JavaProcessSpec.archive(List.of("-XX:SharedArchiveFile=a.jsa", "-Xlog:gc*:file=gc.log")))
+                .containsExactly("-XX:SharedArchiveFile=a.jsa");
+    }
+
+    @Test
+    void aTrialNodeGetsNoSecondCollector() {
+        assertThat(TrialJvm.options(Map.of())).contains("-XX:+UseSerialGC");
+        assertThat(TrialJvm.options(Map.of("JAVA_TOOL_OPTIONS", "-Xss1m -XX:+UseG1GC")))
+                .noneMatch(option -> option.endsWith("GC"));
+    }
 }
