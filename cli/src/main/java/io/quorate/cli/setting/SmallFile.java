@@ -1,11 +1,11 @@
 package io.quorate.cli.setting;
 
+import io.quorate.wal.io.ByteOrderMark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -45,8 +45,7 @@ public final class SmallFile {
     /** Returns the content as text without a byte order mark. It is UTF-8, or UTF-16 if such a mark says so. */
     public static String text(Path file) throws IOException {
         ByteBuffer content = ByteBuffer.wrap(bytes(file));
-        int mark = content.remaining() < 2 ? 0 : content.getChar(0);
-        Charset charset = mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        Charset charset = ByteOrderMark.charsetOf(content.array());
         CharBuffer decoded = CharBuffer.allocate(content.remaining());
         boolean malformed = charset.newDecoder().decode(content, decoded, true).isError();
         String text = decoded.flip().toString();
@@ -55,6 +54,6 @@ public final class SmallFile {
             long line = 1 + text.chars().limit(bad).filter(c -> c == '\n').count();
             throw new IOException("line " + line + " is not UTF-8 text; save the file as UTF-8");
         }
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        return ByteOrderMark.strip(text);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.access;
 
+import io.quorate.wal.io.ByteOrderMark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,7 @@ public final class AccessToken {
     private static final int RANDOM_BYTES = 32;
     private static final int MAX_FILE_BYTES = 4096;
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/=-]{32,512}");
+    private static final Pattern FOREIGN_CHARACTER = Pattern.compile("[^A-Za-z0-9._~+/=-]");
 
     private final String secret;
 
@@ -40,22 +42,38 @@ public final class AccessToken {
      * @throws IllegalArgumentException if it is too short to be safe, or does not fit in an HTTP header
      */
     public static AccessToken of(String secret) {
-        String stripped = secret.strip();
+        String stripped = ByteOrderMark.strip(secret).strip();
         if (!FORM.matcher(stripped).matches()) {
             throw new IllegalArgumentException(
-                    "a token is one line of 32 to 512 letters, digits and characters of ._~+/=-");
+                    "a token is one line of 32 to 512 letters, digits and characters of ._~+/=-, but "
+                            + flawOf(stripped));
         }
         return new AccessToken(stripped);
     }
 
+    private static String flawOf(String text) {
+        if (text.indexOf('\0') >= 0) {
+            return "this one is not UTF-8 text; save the file as UTF-8";
+        }
+        if (text.lines().count() > 1) {
+            return "this one has " + text.lines().count() + " lines";
+        }
+        return FOREIGN_CHARACTER
+                .matcher(text)
+                .results()
+                .findFirst()
+                .map(found -> "character " + found.end() + " of this one is none of these")
+                .orElse("this one has " + text.length() + " characters");
+    }
+
     /**
-     * Reads a file that holds one token.
+     * Reads a file that holds one token, in UTF-8, or in UTF-16 with a byte order mark.
      *
      * @throws IllegalArgumentException if it holds something else
      */
     public static AccessToken read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return of(new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8));
+            return of(ByteOrderMark.decode(in.readNBytes(MAX_FILE_BYTES)));
         }
     }
 

@@ -141,7 +141,8 @@ public final class ShipSeal {
             return Optional.of("the headers " + String.join(", ", HEADERS) + " are needed");
         }
         if (!isSigned(header)) {
-            return Optional.of("the signature does not match: is the key the same on both sides?");
+            return Optional.of("the signature does not match: is the key the same on both sides?"
+                    + " Every byte of its file counts, including line ends and a byte order mark");
         }
         long then = Long.parseLong(header.apply(TIME));
         long now = clock.millis();

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.tls;
 
+import io.quorate.wal.io.ByteOrderMark;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -54,7 +54,7 @@ record PemFile(Path path, String text) {
             if (bytes.length > MOST_BYTES) {
                 throw new IOException("it is larger than " + MOST_BYTES + " bytes");
             }
-            return new PemFile(path, new String(bytes, StandardCharsets.ISO_8859_1));
+            return new PemFile(path, ByteOrderMark.decode(bytes));
         }
     }
 
