@@ -53,6 +53,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         ratis.setLevel(Level.WARN);
         ratis.setAdditive(false);
         ratis.addAppender(damped);
+        // Netty warns on a machine without a MAC address, although the random bytes that it takes instead serve as
+        // well.
+        context.getLogger(RATIS + ".thirdparty.io.netty.util.internal.MacAddressUtil")
+                .setLevel(Level.ERROR);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 

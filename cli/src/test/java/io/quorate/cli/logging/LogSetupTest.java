@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
+import org.apache.ratis.thirdparty.io.netty.util.internal.MacAddressUtil;
 import org.junit.jupiter.api.Test;
 
 class LogSetupTest {
@@ -24,6 +25,7 @@ class LogSetupTest {
         Logger ratis = context.getLogger("org.apache.ratis");
         assertThat(ratis.getEffectiveLevel()).isEqualTo(Level.WARN);
         assertThat(ratis.isAdditive()).isFalse();
+        assertThat(context.getLogger(MacAddressUtil.class).isWarnEnabled()).isFalse();
         assertThat(ratis.getAppender("ratis")).isInstanceOf(DampingAppender.class);
     }
 

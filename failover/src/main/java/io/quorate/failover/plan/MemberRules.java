@@ -31,6 +31,9 @@ final class MemberRules {
     /** A newcomer may restart without losing what it has received. */
     private static final Duration NEWCOMER_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final String NO_CANDIDATE =
+            ", but no node can take its place; add one with 'quorate nodes add HOST:PORT'";
+
     private record Group(ShardAssessment health, ShardConfiguration seen, boolean multiMaster, List<Peer> recorded) {
         String subject() {
             return FailoverAction.subjectOf(seen.id());
@@ -109,18 +112,8 @@ final class MemberRules {
             if (round.inMaintenance(peer)) {
                 round.hold(group.subject(), Cause.MAINTENANCE, reason + ", but is in maintenance");
             } else if (!round.isLost(peer, replica.health())) {
-                long left = round.policy
-                        .replaceAfter()
-                        .minus(round.failedFor(peer, replica.health()))
-                        .plusMillis(999)
-                        .toSeconds();
-                round.hold(
-                        group.subject(),
-                        Cause.WAITING,
-                        reason + "; unless it recovers, it is replaced within " + left + " s");
-            } else if (group.multiMaster
-                    && round.answers(peer)
-                    && replica.health().cause() != HealthCause.MISSING) {
+                holdUntilLost(group, replica, reason);
+            } else if (mayHaveUnreplicatedWrites(group, replica)) {
                 round.hold(
                         group.subject(),
                         Cause.UNREPLICATED_WRITES,
@@ -137,6 +130,39 @@ final class MemberRules {
         }
     }
 
+    private boolean mayHaveUnreplicatedWrites(Group group, ReplicaAssessment replica) {
+        return group.multiMaster
+                && round.answers(replica.member().id())
+                && replica.health().cause() != HealthCause.MISSING;
+    }
+
+    /** Announces a replacement only if nothing but time stands in its way. */
+    private void holdUntilLost(Group group, ReplicaAssessment replica, String reason) {
+        PeerId peer = replica.member().id();
+        List<RankedNode> ranking = newcomers.rank(group.seen, peer);
+        if (!round.countsAsFailure(peer, replica.health())) {
+            round.hold(group.subject(), Cause.WAITING, reason + "; it is not replaced in this state");
+        } else if (mayHaveUnreplicatedWrites(group, replica)) {
+            round.hold(
+                    group.subject(),
+                    Cause.WAITING,
+                    reason
+                            + "; it may have writes that no other replica has, so it is not replaced while its node runs");
+        } else if (ranking.stream().noneMatch(RankedNode::eligible)) {
+            round.hold(group.subject(), Cause.WAITING, reason + NO_CANDIDATE, ranking);
+        } else {
+            long left = round.policy
+                    .replaceAfter()
+                    .minus(round.failedFor(peer, replica.health()))
+                    .plusMillis(999)
+                    .toSeconds();
+            round.hold(
+                    group.subject(),
+                    Cause.WAITING,
+                    reason + "; unless it recovers, it is replaced within " + left + " s");
+        }
+    }
+
     /** On an overloaded machine, the report can list a member for many seconds after it has left. */
     private boolean isReplacedAlready(Group group, PeerId peer) {
         return round.ledger.isStale(peer, group.seen.id())
@@ -147,11 +173,7 @@ final class MemberRules {
     private boolean add(Kind kind, Group group, PeerId leaving, Role role, String reason) {
         List<RankedNode> ranking = newcomers.rank(group.seen, leaving);
         if (ranking.isEmpty() || !ranking.get(0).eligible()) {
-            round.hold(
-                    group.subject(),
-                    Cause.NO_CANDIDATE,
-                    reason + ", but no node can take its place; add one with 'quorate nodes add HOST:PORT'",
-                    ranking);
+            round.hold(group.subject(), Cause.NO_CANDIDATE, reason + NO_CANDIDATE, ranking);
             return false;
         }
         Peer target = newcomers.memberOn(ranking.get(0).node(), role);

@@ -95,12 +95,17 @@ final class PlanningRound {
                 && answers(replica.member().id());
     }
 
+    /** Returns whether time in this state counts towards a replacement. */
+    boolean countsAsFailure(PeerId peer, Assessment assessment) {
+        HealthCause cause = origin(peer, assessment).cause();
+        return assessment.state() == Health.FAILED
+                && cause != HealthCause.RECOVERING
+                && cause != HealthCause.PARTITIONED;
+    }
+
     /** Returns how long a failure has lasted outside maintenance; zero unless there is evidence of it now. */
     Duration failedFor(PeerId peer, Assessment assessment) {
-        HealthCause cause = origin(peer, assessment).cause();
-        if (assessment.state() != Health.FAILED
-                || cause == HealthCause.RECOVERING
-                || cause == HealthCause.PARTITIONED) {
+        if (!countsAsFailure(peer, assessment)) {
             return Duration.ZERO;
         }
         long since = Math.max(assessment.sinceMillis(), memory.maintenanceEnd(peer.node()));

@@ -41,6 +41,6 @@ public record ShardContext(
     /** Why nothing can be asked of it once its group is closed. */
     public String closed() {
         return "shard " + descriptor.shard()
-                + " is closed on this node: it was removed from it, or is being opened again";
+                + " is closed on this node: it has not finished opening, or is no longer served here";
     }
 }

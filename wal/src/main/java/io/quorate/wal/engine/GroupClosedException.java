@@ -5,6 +5,6 @@ public final class GroupClosedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     public GroupClosedException(String group) {
-        super("group " + group + " is closed on this node: it was removed from it, or is being opened again");
+        super("group " + group + " is closed on this node: it has not finished opening, or is no longer served here");
     }
 }

@@ -316,7 +316,9 @@ public final class ClusterCalls implements AutoCloseable {
             silent.append(silent.isEmpty() ? ": " : "; ").append(failure.getMessage());
         });
         NodeProblems.of(walk.statuses().values(), shard).forEach(problem -> {
-            tell(problem);
+            if (!NodeProblems.mayBeOpening(problem)) {
+                tell(problem);
+            }
             silent.append(silent.isEmpty() ? ": " : "; ").append(problem);
         });
         return new AdminException(

@@ -54,6 +54,11 @@ public final class NodeProblems {
         return problems;
     }
 
+    /** Every replica reports this while it opens, in every release, so it is worth mentioning only after a call has failed. */
+    static boolean mayBeOpening(String problem) {
+        return problem.contains(" is closed on this node: ");
+    }
+
     private static Optional<String> problemOf(JsonNode status, ShardId shard) {
         return ClusterCalls.replica(status, shard)
                 .flatMap(replica -> text(replica, PROBLEM))

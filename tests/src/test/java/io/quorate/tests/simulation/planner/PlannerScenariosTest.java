@@ -84,6 +84,37 @@ class PlannerScenariosTest {
                 .allSatisfy(shard -> assertThat(shard.voters()).hasSameElementsAs(successors));
     }
 
+    private List<String> firstReasonsToWait() {
+        runUntil(() -> cluster.meta().leader.holds.stream().anyMatch(hold -> hold.cause() == Cause.WAITING));
+        return cluster.meta().leader.holds.stream()
+                .filter(hold -> hold.cause() == Cause.WAITING)
+                .map(FailoverHold::reason)
+                .toList();
+    }
+
+    @Test
+    void noReplacementIsAnnouncedWithoutANodeForIt() {
+        n3.kill();
+        assertThat(firstReasonsToWait()).allMatch(reason -> reason.contains("no node can take its place"));
+    }
+
+    @Test
+    void aReplacementIsAnnouncedIfANodeCanTakeIt() {
+        cluster.addNode();
+        simulator.runFor(20_000);
+        n3.kill();
+        assertThat(firstReasonsToWait()).allMatch(reason -> reason.contains("is replaced within"));
+    }
+
+    @Test
+    void noReplacementIsAnnouncedForAGossipReplicaThatWouldBeKept() {
+        ModelShard carts = cluster.addShard("carts", true, List.of(n1, n2, n3));
+        cluster.addNode();
+        simulator.runFor(20_000);
+        carts.halted.add(n3);
+        assertThat(firstReasonsToWait()).allMatch(reason -> reason.contains("is not replaced while its node runs"));
+    }
+
     @Test
     void cleanupDoesNotShrinkAShardThatHasNoSpare() {
         n3.kill();
