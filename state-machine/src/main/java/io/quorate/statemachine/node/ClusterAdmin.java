@@ -8,10 +8,10 @@ import io.quorate.statemachine.cluster.admin.EachReplica;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
+import io.quorate.statemachine.cluster.admin.ShardRemoval;
 import io.quorate.statemachine.cluster.admin.VersionRaise;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.LogFork;
@@ -136,7 +136,8 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /**
      * Makes one cluster of all the nodes at the seed addresses and founds the metadata shard on the first {@code voters}. A new cluster
-     * starts at the newest feature level that all these nodes have.
+     * starts at the newest feature level that all these nodes have. If the seeds already form a cluster with that many voters, the call
+     * returns its id, even if some of them are down or were replaced.
      *
      * @throws AdminException {@code FOUNDED} if one of them is part of a cluster that others have founded
      */
@@ -193,7 +194,8 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** Makes the node at an address part of the cluster, and a member of no shard; again is a no-op. */
     public Peer addNode(String address) {
-        return members.introduce(address, calls.deadline());
+        return new CompletedChanges(calls, progress)
+                .addNode(address, () -> members.introduce(address, calls.deadline()));
     }
 
     /**
@@ -315,7 +317,8 @@ public final class ClusterAdmin implements AutoCloseable {
      * Changes a replication slot.
      *
      * @return its {@code lsn}, from which on the change counts
-     * @throws AdminException {@code REFUSED} if it makes no sense, such as a second slot of one name
+     * @throws AdminException {@code REFUSED} if it makes no sense, such as a second slot of one name, or a slot that does not exist. A
+     *     repeated drop is therefore refused, because it cannot be told from a misspelled name
      */
     public JsonNode changeSlot(ShardId shard, SlotCommand command) {
         ObjectNode arguments = ClusterCalls.none()
@@ -422,17 +425,7 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** Removes a shard with its data and waits until it is gone. */
     public void removeShard(ShardId shard) {
-        long deadline = calls.deadline();
-        calls.onLeader(MetadataShard.ID, "shards.remove", ClusterCalls.none().put("shard", shard.value()), deadline);
-        calls.eventually(deadline, "removal of shard " + shard, () -> {
-            for (JsonNode record : shards().path("shards")) {
-                if (record.path("descriptor").path("shard").asText().equals(shard.value())) {
-                    throw new AdminException(
-                            "REMOVING", ShardRecord.read((ObjectNode) record).textOfRemoving());
-                }
-            }
-            return ClusterCalls.none();
-        });
+        new ShardRemoval(calls, progress).remove(shard);
     }
 
     /** A shard's leader as seen by itself, with its members: the status of the shard on the leader's node.
@@ -513,7 +506,9 @@ public final class ClusterAdmin implements AutoCloseable {
      */
     public ShardMembers replacePeer(ShardId shard, NodeId old, String address) {
         MemberCondition asFound = new MemberCondition(members(shard), MemberCondition.Scope.GENERATION);
-        return new PeerReplacement(calls, members, progress, asFound, old).by(address);
+        return new CompletedChanges(calls, progress)
+                .replacePeer(shard, old, address, () -> new PeerReplacement(calls, members, progress, asFound, old)
+                        .by(address));
     }
 
     /**

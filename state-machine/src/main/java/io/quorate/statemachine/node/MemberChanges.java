@@ -157,7 +157,8 @@ final class MemberChanges {
      * listener), which is counted nowhere, and votes once it has caught up. A witness has nothing to apply, and votes once it has the log.
      */
     void add(ShardId shard, String address, Role role) {
-        add(asFound(shard), address, role);
+        MemberCondition condition = asFound(shard);
+        new CompletedChanges(calls, progress).addPeer(shard, address, role, () -> add(condition, address, role));
     }
 
     /** The same under a condition; returns the expected members with this change. */
@@ -170,7 +171,12 @@ final class MemberChanges {
             new RosterChanges(calls, shard, condition, progress).add(peer);
             return condition.expected().with(peer);
         }
-        admit(condition.shard(), new JoiningPeer(calls, condition, peer.id().node()), peer, address, deadline);
+        admit(
+                condition.shard(),
+                new JoiningPeer(calls, condition, peer.id().node()),
+                peer,
+                address,
+                calls.afterProgress(deadline));
         noteMembers(condition.shard(), calls.deadline());
         return condition.expected().with(peer);
     }
@@ -275,6 +281,11 @@ final class MemberChanges {
                         "node " + node + " is no member of shard " + shard
                                 + "; 'quorate peers add' makes it one, and goes on with a promotion that broke off"));
         PeerAdmission.checkSame(shard, peer, peer.withRole(Role.VOTER));
+        if (peer.role() == Role.VOTER && calls.statusOf(shard, peer).isEmpty()) {
+            progress.accept("node " + node + " votes already, but does not answer");
+            noteMembers(shard, calls.deadline());
+            return;
+        }
         new EngineChecks(calls)
                 .checkJoining(
                         descriptorOf(leader),
@@ -358,11 +369,12 @@ final class MemberChanges {
         long deadline = calls.deadline();
         ShardId shard = condition.shard();
         // before anything changes: that there is no such node is a refusal
-        Peer known = condition
-                .expected()
-                .on(node)
-                .or(() -> registered(node, deadline))
-                .orElseThrow(() -> new AdminException("UNKNOWN_PEER", "the cluster has no node " + node));
+        Optional<Peer> found = condition.expected().on(node).or(() -> registered(node, deadline));
+        if (found.isEmpty() && new CompletedChanges(calls, progress).wasRemoved(node)) {
+            condition.checkRemoval(calls.leaderOrMaster(shard, deadline), node);
+            return condition.expected();
+        }
+        Peer known = found.orElseThrow(() -> new AdminException("UNKNOWN_PEER", "the cluster has no node " + node));
         ShardDescriptor descriptor = descriptorOf(calls.leaderOrMaster(shard, deadline));
         if (descriptor.consensus().isMultiMaster()) {
             new RosterChanges(calls, descriptor, condition, progress).remove(known);
@@ -370,7 +382,7 @@ final class MemberChanges {
         }
         JsonNode before = calls.eventually(deadline, "removal of " + node, () -> takeOut(condition, known, deadline));
         // also where it is no member (any more): a removal that was broken off before this goes on here
-        JsonNode after = noteMembers(shard, deadline);
+        JsonNode after = noteMembers(shard, calls.afterProgress(deadline));
         if (member(after, node).isPresent()) {
             throw new AdminException(
                     ShardMembers.CHANGED,

@@ -169,7 +169,12 @@ public final class ShardRestore {
                 new ArchiveRestore(archive.another(), admin.tls(), admin.token(), heard)
                         .send(shard.shard(), List.of(member.address()), until);
             }
-            return DescriptorJson.text(ask(member, "preload.seal", arguments), ShardRecord.FIRST_STATE);
+            long deadline = calls.deadline();
+            JsonNode sealed = calls.eventually(
+                    deadline,
+                    "the restored state on node " + member.id().node(),
+                    () -> calls.callLong(member, "preload.seal", arguments, deadline));
+            return DescriptorJson.text(sealed, ShardRecord.FIRST_STATE);
         } catch (IOException | AdminException e) {
             throw new IOException("node " + member.id().node() + ": " + e.getMessage(), e);
         }

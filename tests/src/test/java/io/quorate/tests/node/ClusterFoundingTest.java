@@ -125,4 +125,34 @@ class ClusterFoundingTest {
         assertThat(nodes.node("n1").identity().cluster()).isEmpty();
         assertOneMetadataShard();
     }
+
+    @Test
+    void aRepetitionSucceedsWhileANodeIsDownAndAfterItsDiskWasReplaced() throws IOException {
+        nodes.stop("n1");
+        assertThat(init(3, addresses)).isEqualTo(cluster);
+        assertThat(init(
+                        3,
+                        addresses.stream()
+                                .map(address -> address.replace("127.0.0.1", "localhost"))
+                                .toList()))
+                .isEqualTo(cluster);
+
+        DurableFiles.deleteTree(directory.resolve("n1"));
+        nodes.start("n1");
+        try (ClusterAdmin admin = admin(addresses)) {
+            admin.replacePeer(META, new NodeId("n1"), addresses.get(0));
+        }
+        assertThat(init(3, addresses)).isEqualTo(cluster);
+        assertRefused(1, addresses.toArray(String[]::new));
+        assertOneMetadataShard();
+    }
+
+    @Test
+    void aRepetitionDoesNotReopenTheMetadataOnAFormerVoter() {
+        try (ClusterAdmin admin = admin(addresses)) {
+            admin.removePeer(META, new NodeId("n3"));
+        }
+        assertThat(init(3, addresses)).isEqualTo(cluster);
+        assertFoundedNothing("n3");
+    }
 }

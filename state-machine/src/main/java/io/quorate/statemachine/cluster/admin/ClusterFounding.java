@@ -17,12 +17,15 @@ import io.quorate.wal.log.VersionSupport;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -49,35 +52,106 @@ public final class ClusterFounding {
         return new ClusterId(UUID.nameUUIDFromBytes(("quorate " + name).getBytes(StandardCharsets.UTF_8)));
     }
 
+    /** Bootstraps the cluster, which needs every seed, or confirms that it exists, which needs only the metadata leader. */
     public ClusterId found(int voters) {
         long deadline = calls.deadline();
+        List<String> first = seeds.subList(0, Math.min(voters, seeds.size()));
         Map<String, JsonNode> nodes = new TreeMap<>();
+        AtomicReference<Optional<ExistingCluster>> existing = new AtomicReference<>();
+        calls.eventually(deadline, "the nodes at " + seeds, () -> {
+            existing.set(survey(first, nodes));
+            return ClusterCalls.none();
+        });
+        return existing.get()
+                .map(cluster -> complete(cluster, nodes, deadline))
+                .orElseGet(() -> bootstrap(voters, nodes, deadline));
+    }
+
+    /** Fills in the statuses by seed. Returns the cluster if it exists as asked; otherwise fails unless every seed answers. */
+    private Optional<ExistingCluster> survey(List<String> first, Map<String, JsonNode> nodes) {
+        nodes.clear();
+        Map<String, AdminException> silent = new LinkedHashMap<>();
         for (String seed : seeds) {
-            nodes.put(
-                    seed,
-                    calls.eventually(
-                            deadline,
-                            "node at " + seed,
-                            () -> calls.call(seed, "status", ClusterCalls.none(), ClusterCalls.STEP)));
+            try {
+                nodes.put(seed, calls.call(seed, "status", ClusterCalls.none(), ClusterCalls.STEP));
+            } catch (AdminException e) {
+                if (!Attempts.isSilence(e)) {
+                    throw e;
+                }
+                silent.put(seed, e);
+            }
         }
         checkNames(nodes);
+        Map<String, Peer> answering = new TreeMap<>();
+        nodes.forEach((seed, node) -> answering.put(seed, peerOf(node)));
+        Optional<ExistingCluster> existing = mayExist(first, nodes)
+                ? Optional.of(ExistingCluster.read(calls)).filter(cluster -> cluster.matches(first, answering))
+                : Optional.empty();
+        silent.forEach((seed, failure) -> {
+            if (existing.filter(cluster ->
+                            first.contains(seed) || cluster.nodeAt(seed).isPresent())
+                    .isEmpty()) {
+                throw failure;
+            }
+        });
+        silent.values().forEach(failure -> progress.accept(failure.getMessage()));
+        return existing;
+    }
+
+    /** Returns whether to wait for a metadata leader. A bootstrap that was interrupted may get none until it is continued. */
+    private static boolean mayExist(List<String> first, Map<String, JsonNode> nodes) {
+        Set<String> clusters = membersByCluster(nodes).keySet();
+        List<JsonNode> answering =
+                first.stream().filter(nodes::containsKey).map(nodes::get).toList();
+        if (clusters.isEmpty()
+                || !answering.stream().allMatch(node -> node.path("cluster").isTextual())) {
+            return false;
+        }
+        List<Peer> peers = answering.stream().map(ClusterFounding::peerOf).toList();
+        return peers.size() < first.size()
+                || isAtWork(nodes, peers)
+                || !clusters.contains(idOf(peers).toString()) && hostsMetadata(nodes);
+    }
+
+    private static boolean hostsMetadata(Map<String, JsonNode> nodes) {
+        return nodes.values().stream()
+                .anyMatch(node -> node.path("shards").findValuesAsText("shard").contains(MetadataShard.ID.value()));
+    }
+
+    /** Adds the seeds that the cluster does not have yet. */
+    private ClusterId complete(ExistingCluster cluster, Map<String, JsonNode> nodes, long deadline) {
+        progress.accept("the cluster exists already");
+        nodes.forEach((seed, node) -> {
+            if (!cluster.has(peerOf(node).id())) {
+                join(seed, cluster.id(), deadline);
+                calls.register(peerOf(node), node, calls.afterProgress(deadline));
+            }
+        });
+        return cluster.id();
+    }
+
+    private void join(String seed, ClusterId cluster, long deadline) {
+        ObjectNode join = ClusterCalls.none().put("cluster", cluster.toString());
+        calls.eventually(
+                calls.afterProgress(deadline),
+                "node at " + seed,
+                () -> calls.call(seed, "cluster.join", join, ClusterCalls.STEP));
+    }
+
+    private ClusterId bootstrap(int voters, Map<String, JsonNode> nodes, long deadline) {
         List<Peer> peers = seeds.stream().map(seed -> peerOf(nodes.get(seed))).toList();
         List<Peer> founders = peers.subList(0, Math.min(voters, peers.size()));
         ClusterId cluster = idOf(founders);
         checkClusters(nodes, cluster, founders);
         calls.binding().bind(cluster);
-        ObjectNode join = ClusterCalls.none().put("cluster", cluster.toString());
-        for (String seed : seeds) {
-            calls.eventually(
-                    deadline, "node at " + seed, () -> calls.call(seed, "cluster.join", join, ClusterCalls.STEP));
-        }
+        seeds.forEach(seed -> join(seed, cluster, deadline));
         ShardDescriptor metadata =
                 new ShardDescriptor(cluster, MetadataShard.ID, Generation.FIRST, MetadataShard.APPLICATION, founders);
         open(metadata, !isAtWork(nodes, founders), deadline);
-        calls.onLeader(MetadataShard.ID, "cluster.seed", DescriptorJson.write(metadata), deadline);
-        raiseIfNew(nodes.values(), deadline);
+        calls.onLeader(MetadataShard.ID, "cluster.seed", DescriptorJson.write(metadata), calls.afterProgress(deadline));
+        raiseIfNew(nodes.values(), calls.afterProgress(deadline));
         for (int i = 0; i < peers.size(); i++) {
-            calls.register(peers.get(i), nodes.get(seeds.get(i)), deadline);
+            calls.register(peers.get(i), nodes.get(seeds.get(i)), calls.afterProgress(deadline));
         }
         return cluster;
     }
@@ -104,14 +178,15 @@ public final class ClusterFounding {
                 () -> versions.survey(MetadataShard.ID),
                 survey -> survey.path("silent").isEmpty());
         ObjectNode raise = ClusterCalls.none().put("shard", MetadataShard.ID.value());
-        calls.onLeader(MetadataShard.ID, "versions.raise", raise.put("featureLevel", level), deadline);
+        calls.onLeader(
+                MetadataShard.ID, "versions.raise", raise.put("featureLevel", level), calls.afterProgress(deadline));
     }
 
     private void open(ShardDescriptor metadata, boolean found, long deadline) {
         for (Peer peer : metadata.peers()) {
             progress.accept("metadata shard on " + peer.id().node());
             calls.eventually(
-                    deadline,
+                    calls.afterProgress(deadline),
                     "metadata shard on " + peer.address(),
                     () -> calls.call(
                             peer.address(), "shard.open", DescriptorJson.opening(metadata, found), ClusterCalls.STEP));
@@ -136,8 +211,7 @@ public final class ClusterFounding {
         });
     }
 
-    /** @throws AdminException if a node is part of another cluster than the one that is to be founded; nothing was changed then */
-    private static void checkClusters(Map<String, JsonNode> nodes, ClusterId wanted, List<Peer> founders) {
+    private static Map<String, Set<String>> membersByCluster(Map<String, JsonNode> nodes) {
         Map<String, Set<String>> members = new TreeMap<>();
         nodes.values().forEach(node -> {
             String cluster = node.path("cluster").textValue();
@@ -149,6 +223,12 @@ public final class ClusterFounding {
         if (members.size() > 1) {
             throw new AdminException("WRONG_CLUSTER", "these nodes are parts of different clusters: " + members);
         }
+        return members;
+    }
+
+    /** @throws AdminException if a node is part of another cluster than the one that is to be founded; nothing was changed then */
+    private static void checkClusters(Map<String, JsonNode> nodes, ClusterId wanted, List<Peer> founders) {
+        Map<String, Set<String>> members = membersByCluster(nodes);
         if (!members.isEmpty() && !members.containsKey(wanted.toString())) {
             List<PeerId> ids = founders.stream().map(Peer::id).toList();
             throw new AdminException(
@@ -157,7 +237,7 @@ public final class ClusterFounding {
                             + members.keySet().iterator().next() + ", which others have founded than " + ids
                             + ": its metadata shard exists, or is about to, elsewhere. To repeat an 'init', name the same"
                             + " nodes first, with the same number of voters. Nodes that are new, or have lost their disk,"
-                            + " become part of that cluster by 'quorate peers add'");
+                            + " become part of that cluster by 'quorate peers add' or 'quorate nodes replace'");
         }
     }
 

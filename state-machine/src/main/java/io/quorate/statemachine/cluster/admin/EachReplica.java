@@ -27,7 +27,11 @@ public record EachReplica(ClusterCalls calls, ShardId shard, Duration patience) 
 
     private JsonNode ask(String operation, Peer peer) {
         try {
-            return calls.callChecked(peer, operation, ClusterCalls.none().put("shard", shard.value()), patience);
+            return calls.callLong(
+                    peer,
+                    operation,
+                    ClusterCalls.none().put("shard", shard.value()),
+                    System.nanoTime() + patience.toNanos());
         } catch (AdminException e) {
             Attempts.rethrowIfDenied(e);
             return ClusterCalls.none().put("error", e.getMessage());

@@ -55,7 +55,7 @@ public final class NodeRemoval {
         ObjectNode arguments = ClusterCalls.none()
                 .put("node", node.value())
                 .put("peer", known.peer().toString());
-        JsonNode removed = calls.onLeader(MetadataShard.ID, "nodes.remove", arguments, deadline);
+        JsonNode removed = calls.onLeader(MetadataShard.ID, "nodes.remove", arguments, calls.afterProgress(deadline));
         if (alive) {
             tell(known);
         }
@@ -113,7 +113,8 @@ public final class NodeRemoval {
         for (JsonNode record : calls.onLeader(MetadataShard.ID, "shards.list", ClusterCalls.none(), deadline)
                 .path("shards")) {
             ShardRecord shard = ShardRecord.read((ObjectNode) record);
-            if (shard.state() == ShardRecord.State.ACTIVE && holdsChunks(calls, shard.descriptor(), node, deadline)) {
+            if (shard.state() == ShardRecord.State.ACTIVE
+                    && holdsChunks(calls, shard.descriptor(), node, calls.afterProgress(deadline))) {
                 having.add(shard.descriptor().shard().value());
             }
         }

@@ -49,10 +49,11 @@ public final class ShardCreation {
         progress.accept("shard " + shard + (exists ? " exists already" : " is being created"));
         ShardDescriptor founded = DescriptorJson.readDescriptor(created.path("descriptor"));
         if (founded.consensus().isMultiMaster()) {
-            awaitReplicas(founded, exists, deadline);
+            awaitReplicas(founded, exists, calls.afterProgress(deadline));
             return created;
         }
-        JsonNode leader = calls.eventually(deadline, "leader of shard " + shard, () -> calls.findLeader(founded));
+        JsonNode leader = calls.eventually(
+                calls.afterProgress(deadline), "leader of shard " + shard, () -> calls.findLeader(founded));
         boolean unused = leader.path("appliedLsn").asLong() == 0;
         if (!standby && (!exists || unused)) { // what serves already is raised by who says so: there is no way back
             beginAtNewestVersion(shard);
@@ -65,8 +66,9 @@ public final class ShardCreation {
         calls.leaderOrMaster(shard.shard(), deadline);
         for (Peer peer : exists ? List.<Peer>of() : shard.peers()) {
             calls.eventually(
-                    deadline, "shard " + shard.shard() + " on " + peer.id().node(), () -> calls.statusOf(
-                                    shard.shard(), peer)
+                    calls.afterProgress(deadline),
+                    "shard " + shard.shard() + " on " + peer.id().node(),
+                    () -> calls.statusOf(shard.shard(), peer)
                             .filter(ClusterCalls::knowsMembers)
                             .orElseThrow(() -> new AdminException(
                                     "BEHIND", "node " + peer.id().node() + " has not opened shard " + shard.shard())));

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
@@ -56,13 +57,15 @@ public final class AdminClient implements AutoCloseable {
      */
     public JsonNode call(String address, String operation, ObjectNode arguments, Duration timeout) {
         WireMessage request = new AdminCall(operation, Bytes.utf8(arguments.toString())).encode();
+        // The first channel loads gRPC, which on a busy machine could use up the timeout.
+        Channel channel = channels.to(address);
         CallWatch watch = new CallWatch();
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .withStreamTracerFactory(watch);
         WireMessage answer;
         try {
-            answer = ClientCalls.blockingUnaryCall(channels.to(address), QuorateMethods.ADMIN, options, request);
+            answer = ClientCalls.blockingUnaryCall(channel, QuorateMethods.ADMIN, options, request);
         } catch (StatusRuntimeException e) {
             if (AccessGate.isRefusal(e.getStatus())) {
                 throw new AdminException(

@@ -97,6 +97,11 @@ public final class Attempts {
                 : new AdminException(last.error(), last.getMessage() + "; before that: " + before.getMessage(), last);
     }
 
+    /** Returns whether a call failed because its node did not answer. */
+    public static boolean isSilence(AdminException failure) {
+        return !hasReason(failure);
+    }
+
     private static boolean hasReason(AdminException failure) {
         return !failure.error().equals(AdminClient.NO_ANSWER)
                 && !failure.error().equals(AdminClient.UNREACHABLE);

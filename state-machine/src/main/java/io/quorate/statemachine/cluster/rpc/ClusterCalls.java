@@ -86,6 +86,7 @@ public final class ClusterCalls implements AutoCloseable {
     private final Set<String> told = ConcurrentHashMap.newKeySet();
 
     private volatile boolean changed;
+    private volatile boolean followsProgress;
     private volatile Runnable fence = () -> {};
 
     /** @param reach for how long it is tried again where no node at all answers */
@@ -506,6 +507,22 @@ public final class ClusterCalls implements AutoCloseable {
 
     public long deadline() {
         return System.nanoTime() + patience.toNanos();
+    }
+
+    /** From now on, the timeout counts from a workflow's last progress instead of from its start. */
+    public void followProgress() {
+        followsProgress = true;
+    }
+
+    /** Returns the deadline that holds now that a workflow has made progress. */
+    public long afterProgress(long deadline) {
+        return followsProgress ? deadline() : deadline;
+    }
+
+    /** Calls an operation whose duration grows with a replica's state; {@link #followProgress} lets it outlast the deadline. */
+    public JsonNode callLong(Peer peer, String operation, ObjectNode arguments, long deadline) {
+        LongCall call = new LongCall(this, peer, operation, progress);
+        return followsProgress ? call.whileNodeAnswers(arguments) : call.within(remaining(deadline), arguments);
     }
 
     public static Duration remaining(long deadline) {

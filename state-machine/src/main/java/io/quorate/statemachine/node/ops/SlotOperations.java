@@ -9,7 +9,9 @@ import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.Slot;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
 import java.time.Duration;
@@ -76,8 +78,25 @@ public final class SlotOperations {
                 arguments.path("maxBytes").asLong(),
                 target(arguments),
                 arguments.path("awaited").asBoolean()));
-        long lsn =
-                VersionOperations.committed(shard.changeSlot(command, timeout).join(), "the slot was changed");
+        AppendOutcome outcome = shard.changeSlot(command, timeout).join();
+        long lsn = outcome instanceof AppendOutcome.Committed logged && existsAsAsked(shard, command)
+                ? logged.lsn().value()
+                : VersionOperations.committed(outcome, "the slot was changed");
         return DescriptorJson.object().put("lsn", lsn);
+    }
+
+    /** The log refuses a repeated creation that names its first entry, even if the slot is exactly as asked. */
+    private static boolean existsAsAsked(HostedShard shard, SlotCommand command) {
+        if (command.operation() != Operation.CREATE || command.lsn().equals(Lsn.ZERO)) {
+            return false;
+        }
+        Slot asked = new Slot(
+                command.slot(),
+                new Lsn(command.lsn().value() - 1),
+                command.maxBytes(),
+                Slot.Condition.ACTIVE,
+                command.target(),
+                command.awaited());
+        return shard.slots().stream().map(SlotStatus::slot).anyMatch(asked::equals);
     }
 }

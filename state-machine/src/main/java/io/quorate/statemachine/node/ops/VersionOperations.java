@@ -52,7 +52,7 @@ public final class VersionOperations {
         survey.objections(wanted).forEach(answer.withArray("/objections")::add);
         boolean changes = !wanted.equals(survey.agreed());
         boolean dryRun = arguments.path("dryRun").asBoolean(false);
-        if (!dryRun && (changes || !survey.objections(wanted).isEmpty())) {
+        if (!dryRun && changes) {
             answer.put("lsn", committed(shard.raiseVersions(wanted, timeout).join(), "the versions were raised"));
         } else if (!dryRun) {
             // Nothing is written: the versions are already in force at this LSN, as in a new metadata shard.

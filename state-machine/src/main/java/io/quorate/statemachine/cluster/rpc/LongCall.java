@@ -1,0 +1,53 @@
+package io.quorate.statemachine.cluster.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Peer;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** One call of an operation that cannot report how far it is, such as a checkpoint. Blocking. */
+final class LongCall {
+    private static final int CHECKS_PER_REPORT = 5;
+
+    private final ClusterCalls calls;
+    private final Peer peer;
+    private final String operation;
+    private final Consumer<String> progress;
+    private long deadline;
+    private int checks;
+
+    LongCall(ClusterCalls calls, Peer peer, String operation, Consumer<String> progress) {
+        this.calls = calls;
+        this.peer = peer;
+        this.operation = operation;
+        this.progress = progress;
+        this.deadline = calls.deadline();
+    }
+
+    /** Passes the timeout on to the node, which would otherwise apply its own default. */
+    JsonNode within(Duration timeout, ObjectNode arguments) {
+        long millis = Math.max(1, ClusterCalls.ofOneCall(timeout).toMillis());
+        return calls.callChecked(peer, operation, arguments.deepCopy().put("timeoutMillis", millis), timeout);
+    }
+
+    /** Waits while the node answers pings, for {@link AdminProtocol#MOST_TIMEOUT} at most. */
+    JsonNode whileNodeAnswers(ObjectNode arguments) {
+        return calls.watched(() -> within(AdminProtocol.MOST_TIMEOUT, arguments), this::check);
+    }
+
+    private void check() {
+        try {
+            calls.call(peer, "hello", ClusterCalls.none(), ClusterCalls.STEP);
+            deadline = calls.deadline();
+        } catch (AdminException e) {
+            if (ClusterCalls.remaining(deadline).isZero()) {
+                throw e;
+            }
+        }
+        if (++checks % CHECKS_PER_REPORT == 0) {
+            progress.accept("waiting for " + peer.id().node() + " to finish '" + operation + "'");
+        }
+    }
+}
