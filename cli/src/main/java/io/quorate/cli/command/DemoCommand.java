@@ -14,7 +14,6 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -51,7 +50,7 @@ import picocli.CommandLine.Spec;
         },
         subcommands = {DemoRaidCommand.class, DemoFailoverCommand.class})
 final class DemoCommand implements Callable<Integer> {
-    /** Keeps the default run within the default timeout as the project grows. */
+    /** Keeps the default run short as the project grows. */
     private static final int DEFAULT_LINES = 100_000;
 
     @Spec
@@ -74,14 +73,8 @@ final class DemoCommand implements Callable<Integer> {
     @Mixin
     private EngineOptions engine;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "TIME",
-            defaultValue = "50s",
-            converter = Converters.Time.class,
-            description = "After how long it gives up, cleans up, and says what it was at; a bare number is seconds."
-                    + " Default: 50s, and 2m for gossip.")
-    private Duration timeout;
+    @Mixin
+    private DemoTimeout timeout;
 
     @Override
     public Integer call() throws IOException {
@@ -90,9 +83,9 @@ final class DemoCommand implements Callable<Integer> {
             if (engine.consensus().isMultiMaster()) {
                 return gossip();
             }
-            Demo demo = new Demo(entries(), engine.consensus(), output::progress);
+            Demo demo = new Demo(entries(), engine.consensus(), timeout.watch(output));
             ProcessCluster processes = place.open();
-            DemoReport report = demo.run(processes, timeout, place.kept(processes));
+            DemoReport report = demo.run(processes, place.kept(processes));
             output.print(report, text(report));
             return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
         } catch (InterruptedException e) {
@@ -105,10 +98,9 @@ final class DemoCommand implements Callable<Integer> {
         if (input != null || !engine.consensus().options().isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--input and --coding do not go with --consensus gossip");
         }
-        Duration limit =
-                spec.commandLine().getParseResult().hasMatchedOption("--timeout") ? timeout : Duration.ofMinutes(2);
+
         ProcessCluster processes = place.open();
-        GossipDemo.Report report = new GossipDemo(output::progress).run(processes, limit, place.kept(processes));
+        GossipDemo.Report report = new GossipDemo(timeout.watch(output)).run(processes, place.kept(processes));
         output.print(report, report.text());
         return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
     }

@@ -1,26 +1,23 @@
 package io.quorate.cli.command;
 
 import io.quorate.cli.command.support.CommandFailure;
-import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.demo.FailoverDemo;
 import io.quorate.cli.process.ProcessCluster;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** The demonstration of automatic failover. */
 @Command(
         name = "failover",
         description = {
-            "Shows a cluster that heals itself, with real processes on this machine, within about a minute.",
+            "Shows a cluster that heals itself, with real processes on this machine.",
             "",
             "Starts three voters and a spare, enables failover, and kills the leader with -9 under load. It then only watches while the"
                     + " spare takes the dead node's place. Exits with 0 only if three voters hold every acknowledged entry again."
@@ -39,14 +36,8 @@ final class DemoFailoverCommand implements Callable<Integer> {
     @Mixin
     private EngineOptions engine;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "TIME",
-            defaultValue = "3m",
-            converter = Converters.Time.class,
-            description =
-                    "When to give up, clean up and name the step that was running; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
-    private Duration timeout;
+    @Mixin
+    private DemoTimeout timeout;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -57,7 +48,7 @@ final class DemoFailoverCommand implements Callable<Integer> {
         }
         ProcessCluster processes = place.open();
         FailoverDemo.Result result =
-                new FailoverDemo(engine.consensus(), output::progress).run(processes, timeout, place.kept(processes));
+                new FailoverDemo(engine.consensus(), timeout.watch(output)).run(processes, place.kept(processes));
         output.print(result, text(result));
         return (result.equal() ? ExitCode.OK : ExitCode.FAILED).status();
     }

@@ -10,7 +10,6 @@ import io.quorate.cli.demo.RaidReport;
 import io.quorate.cli.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -23,7 +22,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "raid",
         description = {
-            "Shows striped files, with real processes on this machine, within a minute or two.",
+            "Shows striped files, with real processes on this machine.",
             "",
             "Starts six nodes, stripes a file over them with two parity chunks in each stripe, kills two nodes with -9 and erases their disks,"
                     + " reads the file all the same, rebuilds what was lost on two spares, and checks every chunk. Exits with 0 only if"
@@ -49,14 +48,8 @@ final class DemoRaidCommand implements Callable<Integer> {
     @Mixin
     private DemoPlace place;
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "TIME",
-            defaultValue = "3m",
-            converter = Converters.Time.class,
-            description = "After how long it gives up, cleans up, and says what it was at; a bare number is seconds."
-                    + " Default: ${DEFAULT-VALUE}.")
-    private Duration timeout;
+    @Mixin
+    private DemoTimeout timeout;
 
     @Override
     public Integer call() throws IOException {
@@ -65,7 +58,7 @@ final class DemoRaidCommand implements Callable<Integer> {
         Converters.readable(spec, "--input", file);
         try {
             ProcessCluster processes = place.open();
-            RaidReport report = new RaidDemo(file, output::progress).run(processes, timeout, place.kept(processes));
+            RaidReport report = new RaidDemo(file, timeout.watch(output)).run(processes, place.kept(processes));
             output.print(report, text(report));
             return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
         } catch (InterruptedException e) {

@@ -10,6 +10,7 @@ import io.quorate.cli.process.TrialJvm;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,14 +45,12 @@ public final class Demo {
 
     private final List<Bytes> entries;
     private final Consensus consensus;
-    private final Consumer<String> progress;
-    /** What is being done, for whoever has to say why it was not done in time. */
-    private volatile String at = "the beginning";
+    private final DemoProgress progress;
 
     private volatile Map<Integer, Lsn> acknowledged = Map.of();
 
     /** @param entries what to feed, at least one */
-    public Demo(List<Bytes> entries, Consensus consensus, Consumer<String> progress) {
+    public Demo(List<Bytes> entries, Consensus consensus, DemoProgress progress) {
         if (entries.isEmpty()) {
             throw new IllegalArgumentException("nothing to feed: the input is empty");
         }
@@ -64,24 +62,21 @@ public final class Demo {
     /**
      * Runs it in a directory of its own; nothing of it runs when this returns or throws.
      *
-     * @param limit for all of it; a little more passes until what was broken off is cleaned up
      * @param kept where the report says that the nodes' files stay; empty if they are removed
      * @throws ProcessFailedException if a node ended or did not start, or the limit has passed; says at what
      */
-    public DemoReport run(ProcessCluster processes, Duration limit, Optional<String> kept)
-            throws IOException, InterruptedException {
-        return LimitedRun.of(
-                processes,
-                limit,
-                () -> steps(processes, limit, kept),
-                () -> at + "', with " + acknowledged.size() + " of " + entries.size() + " entries acknowledged");
+    public DemoReport run(ProcessCluster processes, Optional<String> kept) throws IOException, InterruptedException {
+        progress.follow(() -> acknowledged.size() + " of " + entries.size() + " entries acknowledged");
+        return LimitedRun.of(processes, progress, () -> steps(processes, progress.timeout(), kept));
     }
 
     private DemoReport steps(ProcessCluster processes, Duration patience, Optional<String> kept)
             throws IOException, InterruptedException {
         try (NodeProcesses cluster = new NodeProcesses(processes, NODES, JVM_ARGS, "");
-                ClusterAdmin admin = new ClusterAdmin(cluster.addresses(3), Optional.empty(), patience, log::info)) {
-            tell("starting three nodes at " + cluster.addresses(3));
+                ClusterAdmin admin =
+                        new ClusterAdmin(cluster.addresses(3), Optional.empty(), patience, progress::detail)) {
+            NodeModules.calls(admin).followProgress();
+            progress.step("starting three nodes at " + cluster.addresses(3));
             cluster.launchAll(NODES - 1);
             admin.init(3);
             admin.createShard(SHARD, "log", List.of(), 3, consensus);
@@ -94,20 +89,15 @@ public final class Demo {
         }
     }
 
-    private void tell(String step) {
-        at = step;
-        progress.accept(step);
-    }
-
     private DemoReport feed(NodeProcesses cluster, ClusterAdmin admin, LogFeed feed, Optional<String> kept)
             throws IOException, InterruptedException {
         acknowledged = feed.acknowledged();
         int quarter = Math.max(1, entries.size() / 4);
-        tell("feeding " + entries.size() + " entries");
+        progress.step("feeding " + entries.size() + " entries");
         feed.feedTo(quarter);
         String leader = nodeOf(admin.leader(SHARD));
         int number = NodeProcesses.number(leader);
-        tell("killing the leader, " + leader + ", with -9");
+        progress.step("killing the leader, " + leader + ", with -9");
         CompletableFuture<Void> fed = beside(() -> feed.feedTo(Math.min(2 * quarter, entries.size())));
         feed.awaitAnswered(Math.min(quarter + Math.max(1, quarter / 4), entries.size()));
         cluster.kill(number);
@@ -116,7 +106,7 @@ public final class Demo {
                 cluster.process(number).exitStatus().orElseThrow(),
                 feed.acknowledged().size());
         await(fed);
-        tell("starting " + leader + " again, adding n4");
+        progress.step("starting " + leader + " again, adding n4");
         during(feed, 3 * quarter, () -> {
             cluster.restart(number);
             cluster.awaitListening(number);
@@ -124,9 +114,9 @@ public final class Demo {
             admin.addPeer(SHARD, cluster.address(NODES), true);
         });
         String removed = leader.equals("n1") ? "n2" : "n1";
-        tell("removing " + removed);
+        progress.step("removing " + removed);
         during(feed, entries.size(), () -> admin.removePeer(SHARD, new NodeId(removed)));
-        tell("comparing");
+        progress.step("comparing");
         return compare(admin, feed, killed, removed, kept);
     }
 
@@ -159,7 +149,7 @@ public final class Demo {
     }
 
     /** Reads what each voter of the shard holds. */
-    static List<DemoReport.Voter> voters(ClusterAdmin admin, LogCheck check) {
+    static List<DemoReport.Voter> voters(ClusterAdmin admin, LogCheck check, DemoProgress progress) {
         List<JsonNode> members = new ArrayList<>();
         admin.leader(SHARD).path("peers").forEach(members::add);
         List<DemoReport.Voter> voters = new ArrayList<>();
@@ -167,7 +157,8 @@ public final class Demo {
             if (member.path("role").asText().equals("VOTER")) {
                 String node = member.path("id").asText().split("\\.")[0];
                 String address = member.path("address").asText();
-                LogCheck.Held held = check.check(address);
+                LogCheck.Held held =
+                        check.check(address, read -> progress.detail("read " + read + " entries of " + node));
                 voters.add(new DemoReport.Voter(node, 0, "", held.entries(), held.found()));
             }
         }
@@ -188,7 +179,7 @@ public final class Demo {
     private DemoReport compare(
             ClusterAdmin admin, LogFeed feed, DemoReport.Killed killed, String removed, Optional<String> kept) {
         LogCheck check = new LogCheck(admin, SHARD, entries, feed.acknowledged());
-        List<DemoReport.Voter> voters = voters(admin, check);
+        List<DemoReport.Voter> voters = voters(admin, check, progress);
         feed.failed().forEach((position, outcome) -> log.warn("entry {} ended as {}", position, outcome));
         return new DemoReport(
                 feed.sent(),

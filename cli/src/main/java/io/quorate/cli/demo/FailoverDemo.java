@@ -10,6 +10,7 @@ import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
@@ -20,14 +21,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Kills a shard's leader under load, and then only watches while the cluster replaces it with a spare. */
 public final class FailoverDemo {
-    private static final Logger log = LoggerFactory.getLogger(FailoverDemo.class);
+
     private static final ShardId SHARD = Demo.SHARD;
     private static final int VOTERS = 3;
     private static final int SPARE = 4;
@@ -53,40 +51,34 @@ public final class FailoverDemo {
             String directory) {}
 
     private final Consensus consensus;
-    private final Consumer<String> progress;
-    private volatile String step = "the beginning";
+    private final DemoProgress progress;
 
     /** @param consensus an engine with a leader */
-    public FailoverDemo(Consensus consensus, Consumer<String> progress) {
+    public FailoverDemo(Consensus consensus, DemoProgress progress) {
         this.consensus = consensus;
         this.progress = progress;
     }
 
     /** As {@link Demo#run}. */
-    public Result run(ProcessCluster processes, Duration limit, Optional<String> kept)
-            throws IOException, InterruptedException {
-        return LimitedRun.of(processes, limit, () -> steps(processes, limit, kept), () -> step + "'");
-    }
-
-    private void tell(String next) {
-        if (!next.equals(step)) {
-            step = next;
-            progress.accept(next);
-        }
+    public Result run(ProcessCluster processes, Optional<String> kept) throws IOException, InterruptedException {
+        return LimitedRun.of(processes, progress, () -> steps(processes, progress.timeout(), kept));
     }
 
     private Result steps(ProcessCluster processes, Duration timeout, Optional<String> kept)
             throws IOException, InterruptedException {
         try (NodeProcesses nodes = new NodeProcesses(processes, SPARE, Demo.JVM_ARGS, "");
-                ClusterAdmin admin = new ClusterAdmin(nodes.addresses(VOTERS), Optional.empty(), timeout, log::info)) {
-            tell("starting three voters and a spare");
+                ClusterAdmin admin =
+                        new ClusterAdmin(nodes.addresses(VOTERS), Optional.empty(), timeout, progress::detail)) {
+            NodeModules.calls(admin).followProgress();
+            progress.step("starting three voters and a spare");
             nodes.found(admin, VOTERS, SPARE);
             admin.createShard(SHARD, "log", NodeProcesses.ids(1, VOTERS), VOTERS, consensus);
             ClientConfig config = ClientConfig.of(nodes.addresses(VOTERS).toArray(String[]::new))
                     .withTimeout(timeout);
             try (QuorateClient client = QuorateClient.create(config);
                     BackgroundFeed feed = new BackgroundFeed(client, SHARD, BATCH)) {
-                tell("appending entries; a node is replaced " + REPLACE_AFTER.toSeconds() + " s after it has failed");
+                progress.step("appending entries; a node is replaced " + REPLACE_AFTER.toSeconds()
+                        + " s after it has failed");
                 feed.awaitMore(10 * BATCH);
                 FailoverAdmin.of(admin).enable(REPLACE_AFTER);
                 return killAndWatch(nodes, admin, feed, kept);
@@ -97,7 +89,7 @@ public final class FailoverDemo {
     private Result killAndWatch(NodeProcesses nodes, ClusterAdmin admin, BackgroundFeed feed, Optional<String> kept)
             throws InterruptedException {
         NodeId leader = PeerId.parse(admin.leader(SHARD).path("self").asText()).node();
-        tell("killing the leader, " + leader + ", with -9");
+        progress.step("killing the leader, " + leader + ", with -9");
         ChildProcess process = nodes.process(NodeProcesses.number(leader.value()));
         long killedAt = System.nanoTime();
         process.kill();
@@ -109,8 +101,8 @@ public final class FailoverDemo {
         long restoredMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedAt);
         feed.awaitMore(5 * BATCH);
         LogFeed fed = feed.stop();
-        tell("comparing");
-        List<DemoReport.Voter> voters = Demo.voters(admin, feed.check(admin));
+        progress.step("comparing");
+        List<DemoReport.Voter> voters = Demo.voters(admin, feed.check(admin), progress);
         return new Result(
                 fed.sent(),
                 feed.acknowledged(),
@@ -126,7 +118,7 @@ public final class FailoverDemo {
     private boolean isRedundantWithout(ClusterAdmin admin, NodeId dead) {
         List<String> metadata = votersOf(admin, MetadataShard.ID);
         List<String> data = votersOf(admin, SHARD);
-        tell("voters of meta: " + String.join(" ", metadata) + "; of demo: " + String.join(" ", data));
+        progress.step("voters of meta: " + String.join(" ", metadata) + "; of demo: " + String.join(" ", data));
         return Stream.of(metadata, data).allMatch(voters -> voters.size() == VOTERS && !voters.contains(dead.value()));
     }
 

@@ -11,6 +11,7 @@ import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -34,17 +35,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Demonstrates a multi-master shard on five processes. All are written to at once; one is cut off and takes writes alone; another loses
  * its disk and is replaced; and in the end all must hold every acknowledged write. Used once.
  */
 public final class GossipDemo {
-    private static final Logger log = LoggerFactory.getLogger(GossipDemo.class);
+
     private static final ShardId SHARD = new ShardId("demo");
     private static final int NODES = 5;
     private static final int WIPED = 4;
@@ -54,11 +52,11 @@ public final class GossipDemo {
     private static final Bytes COUNTER = Bytes.utf8("counter");
     private static final Bytes CONTESTED = Bytes.utf8("contested");
 
-    private final Consumer<String> progress;
+    private final DemoProgress progress;
     private final Set<Bytes> acknowledged = ConcurrentHashMap.newKeySet();
     private final Map<String, Integer> taken = new ConcurrentHashMap<>();
     private final AtomicLong increments = new AtomicLong();
-    private volatile String at = "the beginning";
+
     private int rounds;
 
     /**
@@ -103,57 +101,54 @@ public final class GossipDemo {
     public record Replica(String node, int took, int found, long counter, String digest) {}
 
     /** @param progress receives a line for each step */
-    public GossipDemo(Consumer<String> progress) {
+    public GossipDemo(DemoProgress progress) {
         this.progress = progress;
     }
 
     /** Runs it, as {@link Demo#run} does. */
-    public Report run(ProcessCluster processes, Duration limit, Optional<String> kept)
-            throws IOException, InterruptedException {
-        return LimitedRun.of(processes, limit, () -> steps(processes, limit, kept), () -> at + "'");
+    public Report run(ProcessCluster processes, Optional<String> kept) throws IOException, InterruptedException {
+        progress.follow(() -> acknowledged.size() + " puts acknowledged");
+        return LimitedRun.of(processes, progress, () -> steps(processes, progress.timeout(), kept));
     }
 
     private Report steps(ProcessCluster processes, Duration timeout, Optional<String> kept)
             throws IOException, InterruptedException {
         try (NodeProcesses nodes = new NodeProcesses(processes, NODES, Demo.JVM_ARGS, "");
-                ClusterAdmin admin = new ClusterAdmin(nodes.addresses(3), Optional.empty(), timeout, log::info)) {
-            tell("starting five nodes at " + nodes.addresses(NODES));
+                ClusterAdmin admin =
+                        new ClusterAdmin(nodes.addresses(3), Optional.empty(), timeout, progress::detail)) {
+            NodeModules.calls(admin).followProgress();
+            progress.step("starting five nodes at " + nodes.addresses(NODES));
             nodes.found(admin, 3, NODES);
             admin.createShard(SHARD, "kv", List.of(), NODES, Consensus.GOSSIP);
-            tell("writing to all five at once");
+            progress.step("writing to all five at once");
             write(nodes, 1, NODES, timeout);
             cutOff(nodes, timeout);
 
-            tell("killing n4 with -9, deleting its disk, and adding it again");
+            progress.step("killing n4 with -9, deleting its disk, and adding it again");
             nodes.kill(WIPED);
             DurableFiles.deleteTree(nodes.dataDirectory(WIPED));
             nodes.restart(WIPED);
             admin.removePeer(SHARD, new NodeId(NodeProcesses.name(WIPED)));
             nodes.awaitListening(WIPED);
             admin.addPeer(SHARD, nodes.address(WIPED), true);
-            tell("writing to all five at once");
+            progress.step("writing to all five at once");
             write(nodes, 1, NODES, timeout);
-            tell("waiting for the replicas to converge");
+            progress.step("waiting for the replicas to converge");
             return compare(nodes, admin, kept);
         }
     }
 
     /** The two sides of the partition take turns, so that neither can reach the other while it is written to. */
     private void cutOff(NodeProcesses nodes, Duration timeout) throws IOException, InterruptedException {
-        tell("killing n5 with -9, and writing to the other four");
+        progress.step("killing n5 with -9, and writing to the other four");
         nodes.kill(CUT_OFF);
         write(nodes, 1, CUT_OFF - 1, timeout);
-        tell("freezing those four, and starting n5, which takes writes although it reaches no other node");
+        progress.step("freezing those four, and starting n5, which takes writes although it reaches no other node");
         IntStream.range(1, CUT_OFF).forEach(node -> nodes.process(node).pause());
         nodes.restart(CUT_OFF);
         nodes.awaitListening(CUT_OFF);
         write(nodes, CUT_OFF, CUT_OFF, timeout);
         IntStream.range(1, CUT_OFF).forEach(node -> nodes.process(node).resume());
-    }
-
-    private void tell(String step) {
-        at = step;
-        progress.accept(step);
     }
 
     private void write(NodeProcesses nodes, int first, int last, Duration timeout)

@@ -1,6 +1,5 @@
 package io.quorate.cli.demo;
 
-import io.quorate.cli.node.DurationText;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.concurrent.DaemonThreads;
@@ -13,43 +12,53 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a demonstration on a thread of its own, for so long at most, and ends its processes whatever came of it. */
+/** Runs a demonstration on a thread of its own, until its {@link DemoProgress} gives up, and ends its processes whatever came of it. */
 final class LimitedRun {
     private static final Logger log = LoggerFactory.getLogger(LimitedRun.class);
     /** How long what was broken off may take to notice it, before its processes are killed under it. */
     private static final Duration UNWIND = Duration.ofSeconds(3);
+
+    private static final long CHECK_MILLIS = 100;
 
     private LimitedRun() {}
 
     /**
      * Runs it.
      *
-     * @param where what is being done, for whoever has to say why it was not done in time: goes on behind an opening quote
      * @throws ProcessFailedException if a node ended or did not start, or the limit has passed; says at what
      */
-    static <T> T of(ProcessCluster processes, Duration limit, Callable<T> steps, Supplier<String> where)
+    static <T> T of(ProcessCluster processes, DemoProgress watch, Callable<T> steps)
             throws IOException, InterruptedException {
         ExecutorService worker = Executors.newSingleThreadExecutor(DaemonThreads.named("demo"));
+        watch.start();
         Future<T> result = worker.submit(steps);
         try (processes) {
             try {
-                return result.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+                return await(result, watch);
             } finally {
                 worker.shutdownNow();
                 if (!worker.awaitTermination(UNWIND.toMillis(), TimeUnit.MILLISECONDS)) {
                     log.warn("the demonstration does not notice that it was broken off; its nodes are killed");
                 }
             }
-        } catch (TimeoutException e) {
-            throw new ProcessFailedException(
-                    "not done within " + DurationText.format(limit) + ": it was at '" + where.get()
-                            + "; a busy machine or a large input needs a longer --timeout, and --keep leaves the nodes' logs");
+
         } catch (ExecutionException e) {
             throw cause(e);
+        }
+    }
+
+    private static <T> T await(Future<T> result, DemoProgress watch) throws InterruptedException, ExecutionException {
+        while (true) {
+            try {
+                return result.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException running) {
+                watch.check().ifPresent(reason -> {
+                    throw new ProcessFailedException(reason);
+                });
+            }
         }
     }
 

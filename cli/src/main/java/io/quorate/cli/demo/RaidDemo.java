@@ -2,8 +2,10 @@ package io.quorate.cli.demo;
 
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
+import io.quorate.cli.text.CountedStreams;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
@@ -23,17 +25,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the demonstration of striped files: six processes, a file striped over them, two of them killed and their disks erased, the file read
  * all the same, what was lost rebuilt on two spares, and everything checked. It ends by itself, whatever hangs.
  */
 public final class RaidDemo {
-    private static final Logger log = LoggerFactory.getLogger(RaidDemo.class);
+
     private static final ShardId SHARD = new ShardId("demo");
     private static final StripeForm FORM = new StripeForm(Redundancy.parse("raid6:4+2"), 1 << 20);
     private static final int NODES = 6;
@@ -41,32 +40,26 @@ public final class RaidDemo {
     private static final List<Integer> SPARES = List.of(7, 8);
 
     private final Path file;
-    private final Consumer<String> progress;
-    /** What is being done, for whoever has to say why it was not done in time. */
-    private volatile String at = "the beginning";
+    private final DemoProgress progress;
 
-    public RaidDemo(Path file, Consumer<String> progress) {
+    public RaidDemo(Path file, DemoProgress progress) {
         this.file = file;
         this.progress = progress;
     }
 
     /** As {@link Demo#run}. */
-    public RaidReport run(ProcessCluster processes, Duration limit, Optional<String> kept)
-            throws IOException, InterruptedException {
-        return LimitedRun.of(processes, limit, () -> steps(processes, limit, kept), () -> at + "'");
-    }
-
-    private void tell(String step) {
-        at = step;
-        progress.accept(step);
+    public RaidReport run(ProcessCluster processes, Optional<String> kept) throws IOException, InterruptedException {
+        return LimitedRun.of(processes, progress, () -> steps(processes, progress.timeout(), kept));
     }
 
     private RaidReport steps(ProcessCluster processes, Duration patience, Optional<String> kept)
             throws IOException, InterruptedException {
         int all = NODES + SPARES.size();
         try (NodeProcesses cluster = new NodeProcesses(processes, all, Demo.JVM_ARGS, "");
-                ClusterAdmin admin = new ClusterAdmin(cluster.addresses(3), Optional.empty(), patience, log::info)) {
-            tell("starting six nodes");
+                ClusterAdmin admin =
+                        new ClusterAdmin(cluster.addresses(3), Optional.empty(), patience, progress::detail)) {
+            NodeModules.calls(admin).followProgress();
+            progress.step("starting six nodes");
             cluster.launchAll(NODES);
             admin.init(3);
             for (int node = 4; node <= NODES; node++) {
@@ -74,23 +67,23 @@ public final class RaidDemo {
             }
             admin.createShard(
                     SHARD, "log", Stream.of("n1", "n2", "n3").map(NodeId::new).toList(), 3);
-            tell("striping " + Files.size(file) + " bytes as " + FORM.redundancy());
+            progress.step("striping " + Files.size(file) + " bytes as " + FORM.redundancy());
             StripedObject object;
             try (ClusterObjects objects = admin.objects(SHARD);
-                    InputStream content = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
+                    InputStream content = open()) {
                 object = objects.store().write(new NewObject("file", FORM, Optional.empty()), content);
             }
-            tell("killing " + String.join(" and ", names(KILLED)) + " with -9, and erasing their disks");
+            progress.step("killing " + String.join(" and ", names(KILLED)) + " with -9, and erasing their disks");
             for (int node : KILLED) {
                 cluster.kill(node);
                 DurableFiles.deleteTree(dataOf(processes, node));
             }
-            tell("reading the file without them");
+            progress.step("reading the file without them");
             boolean readWithoutThem;
             try (ClusterObjects objects = admin.objects(SHARD)) {
                 readWithoutThem = isEqual(objects.store(), object);
             }
-            tell("starting two spares, " + String.join(" and ", names(SPARES)));
+            progress.step("starting two spares, " + String.join(" and ", names(SPARES)));
             for (int node : SPARES) {
                 cluster.launch(node);
             }
@@ -107,10 +100,11 @@ public final class RaidDemo {
     private RaidReport rebuild(
             StripedStore store, ProcessCluster processes, boolean readWithoutThem, Optional<String> kept)
             throws IOException {
-        tell("rebuilding what was lost");
-        Rebuild.Report rebuilt = store.rebuild(new Rebuild.Plan(ids(KILLED), ids(SPARES), 0), ignored -> {});
-        tell("checking every chunk");
-        Scrub.Report scrubbed = store.scrub(0, ignored -> {});
+        progress.step("rebuilding what was lost");
+        Rebuild.Report rebuilt =
+                store.rebuild(new Rebuild.Plan(ids(KILLED), ids(SPARES), 0), done -> show(done.doneBytes()));
+        progress.step("checking every chunk");
+        Scrub.Report scrubbed = store.scrub(0, done -> show(done.doneBytes()));
         StripedObject object = store.find("file").orElseThrow();
         boolean whole = rebuilt.left().isEmpty()
                 && scrubbed.findings().isEmpty()
@@ -136,9 +130,17 @@ public final class RaidDemo {
                 kept.orElse(null));
     }
 
+    private InputStream open() throws IOException {
+        return new BufferedInputStream(CountedStreams.reading(Files.newInputStream(file), this::show), 1 << 20);
+    }
+
+    private void show(long doneBytes) {
+        progress.detail((doneBytes >> 20) + " MiB done");
+    }
+
     private boolean isEqual(StripedStore store, StripedObject object) throws IOException {
         try (InputStream striped = new BufferedInputStream(store.read(object), 1 << 20);
-                InputStream original = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
+                InputStream original = open()) {
             int there;
             do {
                 there = striped.read();

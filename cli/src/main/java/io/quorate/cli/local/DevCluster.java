@@ -6,6 +6,7 @@ import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.TrialJvm;
 import io.quorate.server.ui.TopologyPage;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -65,6 +66,7 @@ public final class DevCluster {
         }
         List<String> addresses = nodes.addresses(NODES);
         try (ClusterAdmin admin = new ClusterAdmin(addresses, Optional.empty(), START, step -> {})) {
+            NodeModules.calls(admin).followProgress();
             admin.init(NODES);
             admin.createShard(SHARD, "kv", List.of(), NODES, consensus);
         }
@@ -95,6 +97,6 @@ public final class DevCluster {
     }
 
     private static void awaitRunning(ChildProcess process) throws InterruptedException {
-        process.awaitLine("node " + process.name() + " runs at", START);
+        process.awaitStarted(() -> process.output().contains("node " + process.name() + " runs at"), START);
     }
 }

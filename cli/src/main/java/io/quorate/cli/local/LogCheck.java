@@ -9,6 +9,7 @@ import io.quorate.wal.log.Lsn;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 
 /** Reads a voter's own state, not the leader's, and compares it with what was sent. */
 public final class LogCheck {
@@ -35,6 +36,11 @@ public final class LogCheck {
 
     /** What the replica at an address holds, once it has applied all that was acknowledged. */
     public Held check(String address) {
+        return check(address, read -> {});
+    }
+
+    /** The same, reporting the number of entries read so far after each page. */
+    public Held check(String address, IntConsumer progress) {
         Lsn last = acknowledged.values().stream().max(Lsn::compareTo).orElse(Lsn.ZERO);
         Map<Lsn, Bytes> held = new HashMap<>();
         Lsn next = new Lsn(1);
@@ -46,6 +52,7 @@ public final class LogCheck {
             }
             page.entries().forEach(entry -> held.put(entry.lsn(), entry.data()));
             next = page.next();
+            progress.accept(held.size());
         }
         int found = 0;
         for (Map.Entry<Integer, Lsn> entry : acknowledged.entrySet()) {

@@ -134,7 +134,7 @@ public final class NodeProcesses implements AutoCloseable {
     }
 
     public void awaitListening(int node) throws InterruptedException {
-        process(node).awaitReady(() -> canConnect(port(node)), START);
+        process(node).awaitStarted(() -> canConnect(port(node)), START);
     }
 
     /** Whether a server listens on this loopback port. */

@@ -99,6 +99,32 @@ public final class ChildProcess {
         awaitReady(ready, timeout, "readiness");
     }
 
+    /** As {@link #awaitReady}, but the timeout starts again while a process on a busy machine keeps getting some processor time. */
+    public void awaitStarted(BooleanSupplier ready, Duration timeout) throws InterruptedException {
+        Duration before = cpu();
+        while (true) {
+            try {
+                awaitReady(ready, timeout);
+                return;
+            } catch (ProcessFailedException late) {
+                Duration now = cpu();
+                if (!isStillStarting(before, now, timeout)) {
+                    throw late;
+                }
+                before = now;
+            }
+        }
+    }
+
+    /** A waiting JVM uses less than a hundredth of a processor. One that has computed for the whole timeout is taken to spin. */
+    static boolean isStillStarting(Duration cpuBefore, Duration cpuNow, Duration timeout) {
+        return cpuNow.minus(cpuBefore).compareTo(timeout.dividedBy(100)) > 0 && cpuNow.compareTo(timeout) < 0;
+    }
+
+    private Duration cpu() {
+        return usage().map(ProcessUsage::cpu).orElse(Duration.ZERO);
+    }
+
     private void awaitReady(BooleanSupplier ready, Duration timeout, String what) throws InterruptedException {
         long start = System.nanoTime();
         while (!ready.getAsBoolean()) {

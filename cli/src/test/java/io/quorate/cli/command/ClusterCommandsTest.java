@@ -208,6 +208,9 @@ class ClusterCommandsTest {
                 .isZero();
         assertThat(run("shards", "list").out()).contains("brief", "n1", "n2");
         assertFails(ExitCode.USAGE, "repeat with --yes", "shards", "remove", "brief");
+        assertThat(run("shards", "remove", "meta", "--yes").err())
+                .contains("cannot be removed")
+                .doesNotContain("lost");
         CommandRun removed = run("shards", "remove", "brief", "--yes");
         assertThat(removed.status()).as(removed.toString()).isZero();
         assertThat(removed.err())

@@ -241,13 +241,12 @@ class DemoCommandTest {
         assertThat(children()).isSubsetOf(before);
     }
 
-    /** "Within a minute", says its help. */
     @Test
-    void withoutATimeoutItHasLessThanAMinute() {
+    void thereIsNoOverallLimitByDefault() {
         ParseResult demo = Main.commandLine(new PrintWriter(new StringWriter()), new PrintWriter(new StringWriter()))
                 .parseArgs("demo")
                 .subcommand();
         assertThat(demo.commandSpec().findOption("--timeout").<Duration>getValue())
-                .isEqualTo(Duration.ofSeconds(50));
+                .isNull();
     }
 }

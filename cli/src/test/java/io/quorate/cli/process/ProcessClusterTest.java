@@ -217,4 +217,16 @@ class ProcessClusterTest {
     private static long grandchildOf(ChildProcess parent) throws InterruptedException {
         return Long.parseLong(parent.awaitLine("grandchild ", PATIENCE).substring("grandchild ".length()));
     }
+
+    @Test
+    void aStarvedProcessIsStillStartingButAnIdleOrSpinningOneIsNot() {
+        Duration timeout = Duration.ofSeconds(60);
+        Duration before = Duration.ofSeconds(2);
+        assertThat(ChildProcess.isStillStarting(before, before.plusSeconds(1), timeout))
+                .isTrue();
+        assertThat(ChildProcess.isStillStarting(before, before.plusMillis(100), timeout))
+                .isFalse();
+        assertThat(ChildProcess.isStillStarting(before, before.plusSeconds(59), timeout))
+                .isFalse();
+    }
 }

@@ -7,6 +7,7 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -65,6 +66,12 @@ public record InventoryService(String name, String address, String http, Path da
         try (ClusterAdmin admin = ClusterAdmin.of(seeds)) {
             admin.init(seeds.length);
             admin.createShard(SHARD, Inventory.NAME, List.of(), seeds.length);
+        } catch (AdminException e) {
+            if (!e.error().equals("FOUNDED")) {
+                throw e;
+            }
+            // A node has an empty disk. It must keep running, so that 'quorate nodes replace' can fill it.
+            System.err.println(e.getMessage());
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.tests.cluster.Ledger;
@@ -27,7 +28,7 @@ class RepeatedCallsTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N3 = new NodeId("n3");
     private static final NodeId N4 = new NodeId("n4");
-    private static final List<Consensus> ENGINES = List.of(Consensus.RAFT, Consensus.PAXOS, Consensus.GOSSIP);
+    private static final List<Consensus> ENGINES = List.of(Consensus.RAFT, Consensus.of("paxos"), Consensus.GOSSIP);
 
     @TempDir
     Path directory;
@@ -64,7 +65,7 @@ class RepeatedCallsTest {
             assertThat(admin.addNode(fourth).id().node()).isEqualTo(N4);
             create(admin, Consensus.GOSSIP);
             ShardId raft = create(admin, Consensus.RAFT);
-            ShardId paxos = create(admin, Consensus.PAXOS);
+            ShardId paxos = create(admin, Consensus.of("paxos"));
             repeatWithoutTheFourthNode(admin, raft);
             repeatWithoutTheFourthNode(admin, paxos);
             admin.addPeer(raft, fourth, true);
@@ -100,8 +101,9 @@ class RepeatedCallsTest {
                 () -> admin.promoteStandby(shard));
         for (Runnable call : calls) {
             call.run();
+            JsonNode history = admin.leader(shard).get("history");
             call.run();
+            assertThat(admin.leader(shard).path("history")).isEqualTo(history);
         }
-        assertThat(admin.leader(shard).path("life").asInt()).isEqualTo(1);
     }
 }

@@ -118,7 +118,7 @@ public record PeerServers(ProcessCluster processes, long electionMillis) {
     private void awaitListening(List<Integer> ports) throws InterruptedException {
         for (int server = 0; server < SERVERS; server++) {
             int port = ports.get(server);
-            processes.get(name(server)).awaitReady(() -> NodeProcesses.canConnect(port), START_TIMEOUT);
+            processes.get(name(server)).awaitStarted(() -> NodeProcesses.canConnect(port), START_TIMEOUT);
         }
     }
 

@@ -193,8 +193,13 @@ public final class ShipBenchmark {
 
     private static void awaitApplied(ClusterAdmin admin, String slot, long lsn) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (standby(admin, slot).path("applied").asLong() < lsn) {
-            if (System.nanoTime() - deadline > 0) {
+        long furthest = 0;
+        long applied;
+        while ((applied = standby(admin, slot).path("applied").asLong()) < lsn) {
+            if (applied > furthest) {
+                furthest = applied;
+                deadline = System.nanoTime() + PATIENCE.toNanos();
+            } else if (System.nanoTime() - deadline > 0) {
                 throw new ProcessFailedException("the standby does not get on: " + standby(admin, slot));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

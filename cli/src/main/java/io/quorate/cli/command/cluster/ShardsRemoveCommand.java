@@ -47,11 +47,11 @@ final class ShardsRemoveCommand implements Runnable {
     @Override
     public void run() {
         cluster.admin(output::progress, admin -> {
-            Optional<String> loss = loss(admin);
+            Optional<String> loss = shard.equals(ShardId.METADATA) ? Optional.empty() : loss(admin);
             // where it is not there, the cluster says whether it ever was
             loss.ifPresent(text -> Confirmation.of(output).require(confirmed, text));
-            loss.ifPresent(output::progress);
             admin.removeShard(shard);
+            loss.ifPresent(output::progress);
             return shard;
         });
         output.print(Map.of("removed", shard.value()), "shard " + shard + " is removed");

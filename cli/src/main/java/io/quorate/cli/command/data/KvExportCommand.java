@@ -1,11 +1,13 @@
 package io.quorate.cli.command.data;
 
 import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.ShardKinds;
+import io.quorate.cli.text.CountedStreams;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.topology.ShardDescriptor;
@@ -56,7 +58,8 @@ final class KvExportCommand extends OnOneShard implements Callable<Integer> {
         Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "export", ".partial");
         try (QuorateClient client = cluster().client(found)) {
             long keys;
-            try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(partial))) {
+            try (OutputStream out = new BufferedOutputStream(
+                    CountedStreams.writing(Files.newOutputStream(partial), ByteProgress.of(output(), "saved")))) {
                 keys = token.apply(MultiMasterClient.of(client.shard(shard()))).export(out);
             }
             DurableFiles.syncFile(partial);

@@ -1,12 +1,14 @@
 package io.quorate.cli.command.data;
 
 import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.ShardKinds;
 import io.quorate.cli.command.support.WriteOptions;
+import io.quorate.cli.text.CountedStreams;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
@@ -88,6 +90,7 @@ final class KvLoadCommand extends OnOneShard implements Callable<Integer> {
     }
 
     private InputStream open() throws IOException {
-        return new BufferedInputStream(Files.newInputStream(file));
+        return new BufferedInputStream(
+                CountedStreams.reading(Files.newInputStream(file), ByteProgress.of(output(), "read")));
     }
 }

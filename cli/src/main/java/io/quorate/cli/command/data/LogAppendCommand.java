@@ -2,6 +2,7 @@ package io.quorate.cli.command.data;
 
 import io.quorate.cli.command.data.EntryReader.MalformedInputException;
 import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ErrorReport;
@@ -10,6 +11,7 @@ import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.command.support.ShardKinds;
+import io.quorate.cli.text.CountedStreams;
 import io.quorate.statemachine.client.OrderedWriter;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.logapp.LogApplication;
@@ -97,8 +99,12 @@ final class LogAppendCommand extends OnOneShard implements Callable<Integer> {
         ShardKinds.requireWritable(found, LogApplication.NAME);
         tally = new AppendTally(skip);
         Optional<CommandFailure> unread = Optional.empty();
-        try (BufferedInputStream in =
-                        new BufferedInputStream(standard ? System.in : new FileInputStream(input.toFile()), 1 << 16);
+        try (BufferedInputStream in = new BufferedInputStream(
+                        standard
+                                ? System.in
+                                : CountedStreams.reading(
+                                        new FileInputStream(input.toFile()), ByteProgress.of(output(), "read")),
+                        1 << 16);
                 QuorateClient client = cluster().client(found)) {
             append(client.orderedWriter(shard()), entries(in));
         } catch (MalformedInputException e) {

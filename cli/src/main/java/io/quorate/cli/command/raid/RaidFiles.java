@@ -1,11 +1,13 @@
 package io.quorate.cli.command.raid;
 
 import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.StripeOptions;
+import io.quorate.cli.text.CountedStreams;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.NewObject;
@@ -84,7 +86,11 @@ final class RaidFiles {
         final StripedObject write(StripedStore store, InputStream content, long bytes) throws IOException {
             warnOfVoters(stripes.form().redundancy());
             Optional<StripedObject> there = replace ? store.find(name()) : Optional.empty();
-            return store.batch().write(new NewObject(name(), stripes.form(), there), content, bytes);
+            return store.batch()
+                    .write(
+                            new NewObject(name(), stripes.form(), there),
+                            CountedStreams.reading(content, ByteProgress.of(output(), "read")),
+                            bytes);
         }
     }
 
@@ -153,7 +159,7 @@ final class RaidFiles {
             StripedObject read = objects(store -> {
                 StripedObject object = find(store, name());
                 Path part = DurableFiles.temporaryOf(file);
-                try (InputStream in = store.read(object);
+                try (InputStream in = CountedStreams.reading(store.read(object), ByteProgress.of(output(), "read"));
                         OutputStream out = Files.newOutputStream(part)) {
                     in.transferTo(out);
                 } catch (IOException e) {

@@ -6,6 +6,7 @@ import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -56,7 +57,8 @@ public final class ClusterOptions {
             names = "--timeout",
             paramLabel = "TIME",
             converter = Converters.Time.class,
-            description = "How long to try: 500ms, 2m, or seconds. Default: 30s, but 3s where no node answers")
+            description =
+                    "How long to try: 500ms, 2m, or seconds. Default: 30s without progress, but 3s where no node answers")
     private Duration timeout;
 
     @Option(
@@ -170,6 +172,9 @@ public final class ClusterOptions {
         boolean brief = timeout == null && REACH.compareTo(patience) < 0;
         try (ClusterAdmin admin =
                 new ClusterAdmin(servers, tls(), token(), patience, brief ? REACH : patience, progress)) {
+            if (timeout == null) {
+                NodeModules.calls(admin).followProgress();
+            }
             boundCluster(servers).ifPresent(admin::bindTo);
             bindings.put(List.copyOf(servers), admin::cluster);
             try {

@@ -33,10 +33,11 @@ public final class Confirmation {
             return;
         }
         // newer JDKs have a console also where there is no terminal: it is at its end then
-        String answer =
-                terminal.map(ask -> ask.apply(loss + ". Type 'yes' to go on: ")).orElse(null);
+        String answer = terminal.map(ask -> ask.apply("If you continue, " + loss + ". Type 'yes' to go on: "))
+                .orElse(null);
         if (answer == null) {
-            throw new CommandFailure(ExitCode.USAGE, loss + "; repeat with --yes if that is wanted");
+            throw new CommandFailure(
+                    ExitCode.USAGE, "if you continue, " + loss + "; repeat with --yes if that is wanted");
         }
         if (!answer.strip().equals("yes")) {
             throw new CommandFailure(ExitCode.REFUSED, "not confirmed; nothing was changed");

@@ -22,7 +22,7 @@ class ConfirmationTest {
     @Test
     void onlyAWholeYesGoesOn() {
         assertThatCode(() -> answering(" yes ").require(false, "all is lost")).doesNotThrowAnyException();
-        assertThat(questions).containsExactly("all is lost. Type 'yes' to go on: ");
+        assertThat(questions).containsExactly("If you continue, all is lost. Type 'yes' to go on: ");
         for (String answer : List.of("y", "no", "")) {
             assertThatThrownBy(() -> answering(answer).require(false, "all is lost"))
                     .isInstanceOfSatisfying(
@@ -42,7 +42,7 @@ class ConfirmationTest {
             assertThatThrownBy(() -> nobody.require(false, "all is lost"))
                     .isInstanceOfSatisfying(
                             CommandFailure.class, e -> assertThat(e.code()).isEqualTo(ExitCode.USAGE))
-                    .hasMessage("all is lost; repeat with --yes if that is wanted");
+                    .hasMessage("if you continue, all is lost; repeat with --yes if that is wanted");
         }
     }
 }

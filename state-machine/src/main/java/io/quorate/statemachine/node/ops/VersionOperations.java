@@ -49,8 +49,10 @@ public final class VersionOperations {
         answer.set("before", DescriptorJson.write(survey.agreed()));
         answer.set("wanted", DescriptorJson.write(wanted));
         answer.putArray("objections");
-        survey.objections(wanted).forEach(answer.withArray("/objections")::add);
         boolean changes = !wanted.equals(survey.agreed());
+        if (changes) {
+            survey.objections(wanted).forEach(answer.withArray("/objections")::add);
+        }
         boolean dryRun = arguments.path("dryRun").asBoolean(false);
         if (!dryRun && changes) {
             answer.put("lsn", committed(shard.raiseVersions(wanted, timeout).join(), "the versions were raised"));

@@ -5,11 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.junit.jupiter.api.Test;
@@ -33,6 +41,49 @@ class ClusterCallsTest {
                         .hasMessageContaining("not applied yet");
                 assertThat(calls.mayHaveChanged()).as(operation).isEqualTo(operation.equals("shard.open"));
             }
+        } finally {
+            server.shutdownNow();
+        }
+    }
+
+    /** The checkpoint ends only when the caller reports that it is waiting, which is several timeouts after the start. */
+    @Test
+    void aLongCallOutlastsItsDeadlineOnlyWhileItsNodeAnswers() throws IOException {
+        CompletableFuture<Bytes> reported = new CompletableFuture<>();
+        AtomicBoolean frozen = new AtomicBoolean();
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(new AdminService((operation, json, principal) -> {
+                    if (frozen.get()) {
+                        throw new AdminException(AdminClient.NO_ANSWER, "frozen");
+                    }
+                    frozen.compareAndSet(false, operation.equals("digest"));
+                    return switch (operation) {
+                        case "checkpoint" -> reported.thenApply(line -> json);
+                        case "digest" -> new CompletableFuture<>();
+                        default -> CompletableFuture.completedFuture(Bytes.utf8("{}"));
+                    };
+                }))
+                .build()
+                .start();
+        Peer peer = new Peer(PeerId.parse("n1.0000000000000001"), "127.0.0.1:" + server.getPort(), Role.VOTER);
+        try (ClusterCalls calls = new ClusterCalls(
+                List.of(peer.address()),
+                Optional.empty(),
+                Duration.ofSeconds(1),
+                TIMEOUT,
+                line -> reported.complete(Bytes.utf8(line)))) {
+            calls.binding().bind(new ClusterId(new UUID(1, 1)));
+            assertThatThrownBy(() -> calls.callLong(peer, "checkpoint", ClusterCalls.none(), calls.deadline()))
+                    .hasMessageContaining("does not answer");
+
+            calls.followProgress();
+            assertThat(calls.callLong(peer, "checkpoint", ClusterCalls.none(), calls.deadline())
+                            .path("timeoutMillis")
+                            .asLong())
+                    .isEqualTo(AdminProtocol.MOST_TIMEOUT.toMillis());
+            assertThat(reported.join().utf8()).isEqualTo("waiting for n1 to finish 'checkpoint'");
+            assertThatThrownBy(() -> calls.callLong(peer, "digest", ClusterCalls.none(), calls.deadline()))
+                    .hasMessage("frozen");
         } finally {
             server.shutdownNow();
         }

@@ -1,0 +1,35 @@
+package io.quorate.cli.command.support;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/** Shows every few seconds how many bytes a long command has handled. A short command shows nothing. Not thread-safe. */
+public final class ByteProgress implements LongConsumer {
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Consumer<String> lines;
+    private final LongSupplier nanoClock;
+    private long shownNanos;
+
+    ByteProgress(Consumer<String> lines, LongSupplier nanoClock) {
+        this.lines = lines;
+        this.nanoClock = nanoClock;
+        this.shownNanos = nanoClock.getAsLong();
+    }
+
+    /** @param verb what was done with the bytes, such as "read" */
+    public static ByteProgress of(Output output, String verb) {
+        return new ByteProgress(size -> output.progress(size + " " + verb + " so far"), System::nanoTime);
+    }
+
+    @Override
+    public void accept(long totalBytes) {
+        long now = nanoClock.getAsLong();
+        if (now - shownNanos >= INTERVAL_NANOS) {
+            shownNanos = now;
+            lines.accept(Amount.size(totalBytes));
+        }
+    }
+}
