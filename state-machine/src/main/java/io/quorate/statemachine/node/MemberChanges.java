@@ -423,17 +423,18 @@ final class MemberChanges {
                 .filter(peer -> peer.role().votes() && !peer.id().node().equals(node))
                 .toList();
         checkQuorum(shard, leader, leaving.get(), staying, deadline);
-        handOver(shard, leaving.get(), staying, deadline);
+        handOver(shard, leaving.get(), staying, calls.afterProgress(deadline));
         ObjectNode removal = ClusterCalls.none()
                 .put("shard", shard.value())
                 .put("peer", leaving.get().id().toString());
         MemberCondition.write(removal, seen);
+        long removeBy = calls.afterProgress(deadline);
         try {
-            calls.eventually(deadline, "'peer.remove' on the leader of " + shard, () -> {
+            calls.eventually(removeBy, "'peer.remove' on the leader of " + shard, () -> {
                 JsonNode heir = calls.findLeader(shard, List.of());
                 condition.withMembers(seen).checkRemoval(heir, node);
                 return calls.call(
-                        heir.path("address").asText(), "peer.remove", removal, ClusterCalls.remaining(deadline));
+                        heir.path("address").asText(), "peer.remove", removal, ClusterCalls.remaining(removeBy));
             });
         } catch (AdminException e) {
             throw MemberCondition.retried(e);
@@ -449,6 +450,13 @@ final class MemberChanges {
                 "voters of " + shard,
                 () -> RemainingVoters.look(calls, shard, leader, staying),
                 voters -> voters.areQuorum() && !voters.needOthers());
+        if (remaining.areSettling()) {
+            remaining = Attempts.settled(
+                    calls.afterProgress(soon),
+                    "voters of " + shard,
+                    () -> RemainingVoters.look(calls, shard, leader, staying),
+                    voters -> !voters.areSettling());
+        }
         remaining.checkQuorum();
         if (leaving.role() == Role.VOTER
                 && remaining.needOthers()

@@ -21,6 +21,9 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
     /** Name of the error where those that are well are no majority. */
     static final String TOO_FEW = "QUORUM_WOULD_BE_LOST";
 
+    private static final String NO_LEADER = "knows no leader";
+    private static final String BEHIND = " entries behind";
+
     /** @param trouble why it does not count; empty if it is well */
     record Voter(Peer peer, long appliedIndex, Optional<String> trouble) {}
 
@@ -57,9 +60,9 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
             return Optional.of("has a problem (" + problem.asText() + ")");
         }
         if (behind > LogStatus.MAX_LAG_ENTRIES) {
-            return Optional.of("is " + behind + " entries behind");
+            return Optional.of("is " + behind + BEHIND);
         }
-        return replica.path("leader").isTextual() ? Optional.empty() : Optional.of("knows no leader");
+        return replica.path("leader").isTextual() ? Optional.empty() : Optional.of(NO_LEADER);
     }
 
     private List<Voter> well() {
@@ -68,6 +71,17 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
 
     private int needed() {
         return VoterSets.majority(Math.max(1, voters.size()));
+    }
+
+    /** Returns true if they are no majority only because some are electing a leader or catching up. */
+    public boolean areSettling() {
+        return !areQuorum()
+                && voters.stream()
+                                .filter(voter -> voter.trouble()
+                                        .filter(why -> !why.equals(NO_LEADER) && !why.endsWith(BEHIND))
+                                        .isEmpty())
+                                .count()
+                        >= needed();
     }
 
     public boolean areQuorum() {
