@@ -47,6 +47,11 @@ public final class KeyQueries {
         throw new AssertionError("unhandled: " + query);
     }
 
+    /** Returns whether the state may differ from another with the same writes, until the repair of a late write has followed. */
+    public static boolean awaitsRepair(KeyView snapshot) {
+        return LateWrites.existIn(snapshot);
+    }
+
     /** Visits each existing key in order, with bytes that are equal on all replicas that applied the same writes. */
     public static void visitLive(KeyView snapshot, BiConsumer<Bytes, Bytes> visitor) {
         visitRecords(snapshot, (key, record) -> {

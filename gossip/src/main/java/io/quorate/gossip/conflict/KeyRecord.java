@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * All that is stored for one key, and the rules by which a write changes it. Concurrent writes commute, so replicas that apply the same
@@ -195,6 +196,27 @@ final class KeyRecord {
     boolean collect(Predicate<Dot> stable) {
         return tombstone.removeIf(cell -> stable.test(cell.dot()))
                 | tallies.removeIf(tally -> tally.isDeletedIn(stable));
+    }
+
+    /** Returns the winning deletion under last writer wins. */
+    Optional<Cell> tombstone() {
+        return tombstone.stream().findFirst();
+    }
+
+    /** Returns the plain value that a write stored, if it is still there. */
+    Optional<Bytes> valueOf(Dot write) {
+        return cells.stream()
+                .filter(cell -> cell.type() == DataType.VALUE && cell.dot().equals(write))
+                .map(Cell::value)
+                .findFirst();
+    }
+
+    /** Returns the stamp that a write must exceed to win, or 0. */
+    long highestStamp() {
+        return Stream.concat(cells.stream(), tombstone.stream())
+                .mapToLong(Cell::stamp)
+                .max()
+                .orElse(0);
     }
 
     boolean isEmpty() {

@@ -38,6 +38,7 @@ public final class KeyedState {
     private final HybridClock clock;
     private final WriteLimits limits;
     private final StampBounds stamps;
+    private final LateWrites late;
     /** For each origin, the last tombstone row that was collected. It spares the store a scan over deleted rows. */
     private final Map<Origin, Bytes> collected = new HashMap<>();
     /** The highest stamp that was applied. Stored in the header. */
@@ -61,6 +62,7 @@ public final class KeyedState {
                 .ifPresent(row -> Decoder.decode("the header of a gossip state", row, this::readHeader));
         clock.observe(appliedStamp);
         stamps = new StampBounds(appliedStamp);
+        late = new LateWrites(initial);
     }
 
     /**
@@ -80,11 +82,12 @@ public final class KeyedState {
                     "this replica has not applied all writes of the context " + observed
                             + "; try again, or write to the replica that answered the read");
         }
-        long stamp = clock.next(nowMillis);
+        long time = clock.next(nowMillis, seen.get(dot.origin()) < dot.sequence() - 1);
         boolean resetsCounter = hasCounters && Effect.clears(command, DataType.COUNTER);
-        KeyRecord record = resetsCounter || limits.needsRecord(command)
+        KeyRecord record = resetsCounter || clock.hasOutlier(nowMillis) || limits.needsRecord(command)
                 ? KeyRecord.read(view, Rows.of(Rows.RECORDS, command.key()))
                 : KeyRecord.empty();
+        long stamp = Math.max(time, Math.max(record.highestStamp() + 1, late.lowestSafeStamp()));
         List<Effect.Reset> resets = resetsCounter ? record.resets(observed) : List.of();
         try {
             limits.admit(new Effect(stamp, resets, command), dot, seen, record);
@@ -94,6 +97,7 @@ public final class KeyedState {
             }
             return prepare(view, mergeSiblings(view, put).orElseThrow(() -> e), dot, seen, nowMillis);
         }
+        clock.issued(time);
         clock.observe(stamp);
         return Effect.encode(stamp, resets, encoded);
     }
@@ -149,6 +153,7 @@ public final class KeyedState {
             store.put(Rows.tombstone(dot.origin(), dot.sequence()), key);
         }
         save(store, row, record);
+        late.applied(store, effect, dot, seen, record);
         if (record.inConflict() && !wasInConflict) {
             store.put(Rows.of(Rows.CONFLICTS, key), Bytes.EMPTY);
         } else if (wasInConflict && !record.inConflict()) {
@@ -183,9 +188,23 @@ public final class KeyedState {
         return this;
     }
 
-    /** Returns how long a remote write must wait until its stamp is within the drift bound; 0 if it may be applied now. */
-    public long delayMillis(Bytes write, long nowMillis) {
-        return clock.delayMillis(Effect.stampOf(write), nowMillis);
+    /**
+     * Returns how long a remote write must wait until its stamp is within the drift bound; 0 if it may be applied now. A write waits only
+     * while the clocks disagree, so correcting them ends the wait.
+     */
+    public long delayMillis(Origin writer, Bytes write, long nowMillis) {
+        long delay = clock.delayMillis(Effect.stampOf(write), nowMillis);
+        return delay > 0 && clock.isBehind(writer, nowMillis) ? delay : 0;
+    }
+
+    /**
+     * Returns writes that the caller must log as its own, to repair the effect of {@linkplain LateWrites late ones}.
+     *
+     * @param store its scans must show all applied writes
+     * @param settled writes that all replicas have applied, and whose concurrent writes are applied here
+     */
+    public List<Bytes> repairs(KeyStore store, VersionVector settled) {
+        return late.repairs(store, settled);
     }
 
     /** Notes a peer's wall clock. While this replica is beyond the drift bound ahead of most peers that it hears, it refuses writes. */
@@ -208,9 +227,10 @@ public final class KeyedState {
      *
      * @param stable writes that are in the causal past of every write that this state has yet to apply
      * @param limit the most deletions to handle
+     * @param nowMillis the wall clock; a tombstone from the future stays, so that it raises the stamps of its own key only
      * @return how many were handled; more may be left if that is the limit
      */
-    public int collect(KeyStore store, VersionVector stable, int limit) {
+    public int collect(KeyStore store, VersionVector stable, int limit, long nowMillis) {
         List<Map.Entry<Bytes, Bytes>> rows = new ArrayList<>();
         for (Dot last : stable.dots()) {
             if (rows.size() >= limit) {
@@ -231,6 +251,12 @@ public final class KeyedState {
         for (Map.Entry<Bytes, Bytes> tombstone : rows) {
             Bytes row = Rows.of(Rows.RECORDS, tombstone.getValue());
             KeyRecord record = KeyRecord.read(store, row);
+            Optional<Cell> deletion = record.tombstone().filter(cell -> stable.covers(cell.dot()));
+            if (deletion.filter(cell -> clock.delayMillis(cell.stamp(), nowMillis) > 0)
+                    .isPresent()) {
+                continue;
+            }
+            deletion.ifPresent(cell -> late.collected(store, cell));
             if (record.collect(stable::covers)) {
                 save(store, row, record);
             }

@@ -10,7 +10,9 @@ import io.quorate.wal.merge.Origin;
  *
  * <pre>
  * 'c'                       "QGKS", u8 version, u64 hybrid clock, flag: has a counter ever been written
+ * 'g'                       u8 version, u64 stamp, vector: the highest of the collected deletions; see {@link LateWrites}
  * 'k' key                   a {@link KeyRecord}
+ * 'l' key                   u8 version, dot, u64 stamp, vector: a late write to the key, and row 'g' at its arrival
  * 't' origin u64 sequence   the key in which that write left a tombstone
  * 'x' key                   no bytes; the key has several values or types
  * </pre>
@@ -20,6 +22,8 @@ import io.quorate.wal.merge.Origin;
 final class Rows {
     static final Bytes HEADER = Bytes.utf8("c");
     static final char RECORDS = 'k';
+    static final Bytes COLLECTED = Bytes.utf8("g");
+    static final char LATE = 'l';
     static final char CONFLICTS = 'x';
     static final int VERSION = 1;
 

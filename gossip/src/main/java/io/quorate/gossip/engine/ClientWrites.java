@@ -15,6 +15,7 @@ import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.MergeResult;
 import io.quorate.wal.merge.Origin;
+import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,9 +23,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -35,6 +38,9 @@ final class ClientWrites {
     private static final long MAX_BYTES = 64 << 20;
     private static final int BATCH_BYTES = 1 << 20;
     private static final int BYTES_PER_WRITE = 64;
+
+    /** How long the first writes wait for the peers, whose statuses check the replica's clock and its sequence numbers. */
+    private static final long FIRST_CONTACT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The commands of one call. */
     record Request(List<Bytes> commands, WriteConcern concern, long deadlineNanos, MultiMasterGroup.Outcomes outcomes) {
@@ -57,13 +63,16 @@ final class ClientWrites {
 
     private final Origin self;
     private final GossipReplica core;
-    private final ApplyResult written;
+
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
     /** Each in the order of sequence numbers. */
     private final Map<WriteConcern, Deque<Logged>> logged = new HashMap<>();
 
     private final AtomicLong bytes = new AtomicLong();
+    private ApplyResult written;
+    private boolean begun;
+    private OptionalLong firstWriteNanos = OptionalLong.empty();
 
     ClientWrites(Origin self, GossipReplica core) {
         this.self = self;
@@ -106,8 +115,40 @@ final class ClientWrites {
         }
     }
 
+    /** No write waits for the peers so long that it would miss its deadline. */
+    private boolean mayBegin() {
+        long now = System.nanoTime();
+        firstWriteNanos = OptionalLong.of(firstWriteNanos.orElse(now));
+        long waited = now - firstWriteNanos.getAsLong();
+        return core.isOriginSettled()
+                || waited >= FIRST_CONTACT_NANOS
+                || requests.stream().anyMatch(request -> request.deadlineNanos() - now <= waited);
+    }
+
+    private void begin() {
+        if (!begun) {
+            begun = true;
+            core.beginWriting(new SecureRandom()::nextLong);
+            written = ApplyResult.of(new MergeResult.Written(core.writer()).encode());
+        }
+    }
+
+    /** Proposes the writes that the state asks for by itself. No client waits for them. */
+    void repair(StoredKeys keys) {
+        List<Bytes> repairs = keys.state().repairs(keys, core.settled());
+        keys.flush();
+        if (!repairs.isEmpty()) {
+            begin();
+            core.propose(new WriteBatch(core.writer(), core.lastProposed() + 1, keys.applied(), repairs));
+        }
+    }
+
     /** Prepares and proposes the queued commands, as far as the core has room. */
     void propose(StoredKeys keys) {
+        if (!begun && !mayBegin()) {
+            return;
+        }
+        begin();
         Batch batch = new Batch(keys);
         while (!requests.isEmpty() && core.refusal().isEmpty()) {
             Request request = requests.remove();
@@ -146,7 +187,7 @@ final class ClientWrites {
             long now = System.currentTimeMillis();
             Deque<Logged> waiting = logged.computeIfAbsent(request.concern(), concern -> new ArrayDeque<>());
             for (int i = 0; i < request.commands().size(); i++) {
-                Dot dot = new Dot(self, core.lastProposed() + writes.size() + 1);
+                Dot dot = new Dot(core.writer(), core.lastProposed() + writes.size() + 1);
                 try {
                     long readBefore = keys.readBytes();
                     Bytes write = keys.state().prepare(keys, request.commands().get(i), dot, keys.applied(), now);
@@ -168,7 +209,7 @@ final class ClientWrites {
 
         void propose() {
             if (!writes.isEmpty()) {
-                core.propose(new WriteBatch(self, core.lastProposed() + 1, keys.applied(), writes));
+                core.propose(new WriteBatch(core.writer(), core.lastProposed() + 1, keys.applied(), writes));
                 writes.clear();
                 sizeBytes = 0;
             }

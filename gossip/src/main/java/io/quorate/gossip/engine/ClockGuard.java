@@ -10,15 +10,12 @@ import java.util.concurrent.TimeUnit;
 /** Keeps writes with stamps from the future out of a replica's log, whether they are its own or a peer's. The event loop owns it. */
 final class ClockGuard {
 
-    /** How long the first writes wait for a peer's clock, in case the node started with a wrong one. */
-    private static final long FIRST_READING_MILLIS = 1_000;
-
     /** A refused batch is offered again within this time. */
     private static final long REPORT_MILLIS = 2 * ReplicationSettings.DEFAULT.timeoutMillis();
 
     private final KeyedState state;
     private long monotonicMillis;
-    private long checkedFromMillis = Long.MAX_VALUE;
+
     private Optional<String> refused = Optional.empty();
     private long refusedMillis;
 
@@ -26,7 +23,7 @@ final class ClockGuard {
         this.state = state;
     }
 
-    private void tick() {
+    void tick() {
         monotonicMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         state.tick(monotonicMillis);
     }
@@ -34,18 +31,11 @@ final class ClockGuard {
     void heard(Origin peer, long theirMillis) {
         tick();
         state.observeClock(peer, theirMillis);
-        checkedFromMillis = Long.MIN_VALUE;
-    }
-
-    /** Returns false while writes should wait for the first reading. The first call starts that wait. */
-    boolean mayPrepare() {
-        tick();
-        checkedFromMillis = Math.min(checkedFromMillis, monotonicMillis + FIRST_READING_MILLIS);
-        return monotonicMillis >= checkedFromMillis;
     }
 
     boolean admits(WriteBatch batch) {
-        long delay = state.delayMillis(batch.writes().get(batch.writes().size() - 1), System.currentTimeMillis());
+        long delay = state.delayMillis(
+                batch.origin(), batch.writes().get(batch.writes().size() - 1), System.currentTimeMillis());
         if (delay > 0) {
             refusedMillis = monotonicMillis;
             refused = Optional.of("writes of " + batch.origin() + " wait for " + delay

@@ -98,8 +98,8 @@ final class GossipGroup implements MultiMasterGroup {
     private void run(ReplicaFile file) throws IOException {
         if (!Files.isDirectory(files.log())) {
             throw new IOException(
-                    "the log " + files.log() + " is gone, so the replica would use sequence numbers twice;"
-                            + " wipe the node and add it again as a new peer");
+                    "the log " + files.log() + " is gone; put it back, or create it as an empty directory to give up"
+                            + " the writes that no other replica has");
         }
         LogIdentity identity = new LogIdentity(shard.cluster(), shard.shard(), shard.generation());
         ReplicaLog log = ReplicaLog.open(Directory.onDisk(files.log()), identity, file.self(), ReplicaLog.LIMITS);
@@ -237,10 +237,21 @@ final class GossipGroup implements MultiMasterGroup {
         if (offered.isEmpty() || closed) {
             return notConfigurable();
         }
-        // A replica that has no origin yet, or one that was fenced earlier, has nothing that the others would take.
+        // A replica that has no origin yet, or one that was fenced earlier, passes its writes on when it retires.
         return joinedVersion() < offered.get().self().joined()
                 ? CompletableFuture.completedFuture(null)
                 : running.orElseThrow().handOver(offered.get(), timeout);
+    }
+
+    @Override
+    public synchronized CompletableFuture<Void> retire(ReplicaRoster current, Duration timeout) {
+        if (closed || current.joined().isEmpty()) {
+            return CompletableFuture.failedFuture(new MembershipException(
+                    MembershipException.Fate.PASSING,
+                    "the replica on " + node.self() + " is closed, or knows no member"));
+        }
+        return running.map(loop -> loop.retire(ReplicaFile.seenBy(loop.self(), current), timeout))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     @Override
@@ -251,12 +262,16 @@ final class GossipGroup implements MultiMasterGroup {
     @Override
     public Map<String, LongSupplier> gauges() {
         return Map.of(
-                "gossip.log.bytes", gauge(ReplicaLoop::logBytes),
-                "gossip.unshipped.entries", gauge(loop -> loop.published().unshipped()),
-                "gossip.unstable.entries", gauge(loop -> loop.published().unstable()),
+                "gossip.log.bytes",
+                gauge(ReplicaLoop::logBytes),
+                "gossip.awaited.replicas",
+                gauge(loop -> loop.published().awaited()),
+                "gossip.unshipped.entries",
+                gauge(loop -> loop.published().unshipped()),
+                "gossip.unstable.entries",
+                gauge(loop -> loop.published().unstable()),
                 "gossip.silence.seconds",
-                        gauge(loop ->
-                                TimeUnit.MILLISECONDS.toSeconds(loop.published().silentMillis())));
+                gauge(loop -> TimeUnit.MILLISECONDS.toSeconds(loop.published().silentMillis())));
     }
 
     private LongSupplier gauge(Function<ReplicaLoop, Long> value) {

@@ -25,6 +25,10 @@ record GroupFiles(Path root, UUID group) {
         return directory().resolve("handed-over-" + version);
     }
 
+    Path awaited() {
+        return directory().resolve("awaited");
+    }
+
     Path left() {
         return root.resolve(group + ".left");
     }

@@ -42,7 +42,7 @@ final class Handover {
             return peer.joined()
                     && nowMillis - peer.silentMillis() > beganMillis
                     && peer.durable().covers(target)
-                    && peer.durable().get(self) == core.lastProposed();
+                    && peer.durable().get(core.writer()) >= core.lastProposed();
         }
     }
 
@@ -65,6 +65,11 @@ final class Handover {
 
     void begin(long version, Duration timeout, CompletableFuture<Void> done) {
         attempts.add(new Attempt(version, timeout, done));
+    }
+
+    /** Returns whether the version in force removed the replica right after a completed handover. */
+    boolean precededRemoval() {
+        return Files.exists(files.handedOver(core.replicas().version() - 1));
     }
 
     Optional<String> refusal() {

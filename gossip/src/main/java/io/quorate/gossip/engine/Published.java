@@ -8,6 +8,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.wal.engine.MultiMasterGroup.Progress;
 import io.quorate.wal.engine.ReplicaRoster;
+import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
  * @param unstable the applied writes that not all replicas are known to have applied
  * @param unshipped the own writes that no other replica has confirmed
  * @param silentMillis the longest time since another replica was heard from
+ * @param awaited the number of removed replicas whose writes may be outstanding
  */
 record Published(
         Progress progress,
@@ -28,14 +30,15 @@ record Published(
         long unstable,
         long unshipped,
         long silentMillis,
+        long awaited,
         ReplicaSet replicas,
         ReplicaFile file) {
     static Published of(
             GossipReplica core, ReplicaFile file, VersionVector applied, long receivedBytes, Optional<String> problem) {
-        long shipped = core.peers().isEmpty() ? core.lastProposed() : 0;
+
         long silentMillis = 0;
         for (PeerProgress peer : core.peers()) {
-            shipped = Math.max(shipped, peer.durable().get(file.self()));
+
             silentMillis = Math.max(silentMillis, peer.silentMillis());
         }
         Optional<WriteRefusal> refusal = core.refusal();
@@ -43,9 +46,32 @@ record Published(
         List<Peer> peers = refusal.equals(Optional.of(WriteRefusal.JOINING)) ? List.of() : peers(core, file);
         long known = known(core).count();
         Progress progress = new Progress(peers, applied.count(), known, receivedBytes, problem.or(() -> removed));
-        long unstable = applied.count() - core.stable().count();
+        long unstable = applied.count() - core.stable().join(core.settled()).count();
         return new Published(
-                progress, applied, unstable, core.lastProposed() - shipped, silentMillis, core.replicas(), file);
+                progress,
+                applied,
+                unstable,
+                unshipped(core, file.self()),
+                silentMillis,
+                core.awaited().deadlines().dots().size(),
+                core.replicas(),
+                file);
+    }
+
+    private static long unshipped(GossipReplica core, Origin self) {
+        List<PeerProgress> peers = core.peers();
+        long unshipped = 0;
+        for (Dot own : core.durable().dots()) {
+            if (own.origin().peer().equals(self.peer())) {
+                long taken = own.origin().equals(core.writer()) ? core.lastProposed() : own.sequence();
+                long shipped = peers.stream()
+                        .mapToLong(peer -> peer.durable().get(own.origin()))
+                        .max()
+                        .orElse(taken);
+                unshipped += Math.max(0, taken - shipped);
+            }
+        }
+        return unshipped;
     }
 
     ReplicaRoster roster() {

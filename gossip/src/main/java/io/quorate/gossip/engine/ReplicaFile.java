@@ -39,13 +39,22 @@ record ReplicaFile(Origin self, ReplicaSet replicas, Map<Origin, String> address
 
     /** Returns what a roster says to a peer; empty if it does not list the peer. */
     static Optional<ReplicaFile> of(PeerId peer, ReplicaRoster roster) {
-        Map<Origin, String> addresses = new HashMap<>();
-        roster.joined().forEach((member, joined) -> addresses.put(new Origin(member.id(), joined), member.address()));
-        return addresses.keySet().stream()
+        return addressesOf(roster).keySet().stream()
                 .filter(origin -> origin.peer().equals(peer))
                 .findFirst()
-                .map(self -> new ReplicaFile(
-                        self, new ReplicaSet(roster.version(), List.copyOf(addresses.keySet())), addresses));
+                .map(self -> seenBy(self, roster));
+    }
+
+    /** Returns what a roster says to a replica that it need not list. */
+    static ReplicaFile seenBy(Origin self, ReplicaRoster roster) {
+        Map<Origin, String> addresses = addressesOf(roster);
+        return new ReplicaFile(self, new ReplicaSet(roster.version(), List.copyOf(addresses.keySet())), addresses);
+    }
+
+    private static Map<Origin, String> addressesOf(ReplicaRoster roster) {
+        Map<Origin, String> addresses = new HashMap<>();
+        roster.joined().forEach((member, joined) -> addresses.put(new Origin(member.id(), joined), member.address()));
+        return addresses;
     }
 
     ReplicaFile with(Map<Origin, String> more) {

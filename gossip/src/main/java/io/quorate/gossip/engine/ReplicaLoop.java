@@ -51,6 +51,7 @@ final class ReplicaLoop {
     private final PushBuffer pushes;
     private final Handover handover;
     private final SnapshotFetch fetch;
+    private final AwaitedFile awaited;
     private final LoopConditions conditions = new LoopConditions();
     private final AtomicLong inboundBytes = new AtomicLong();
     private final AtomicBoolean tickQueued = new AtomicBoolean();
@@ -89,6 +90,7 @@ final class ReplicaLoop {
         this.pushes = new PushBuffer(links::send, this::settleAfter, System.nanoTime());
         this.handover = new Handover(self, core, parts.files());
         this.fetch = new SnapshotFetch(parts);
+        this.awaited = new AwaitedFile(parts.files().awaited(), core.awaited());
         publish();
     }
 
@@ -148,7 +150,7 @@ final class ReplicaLoop {
         if (stopped.isEmpty()) {
             stopped = Optional.of(why);
             fetch.cancel();
-            writes.abandon(published.applied().get(self), why);
+            writes.abandon(published.applied().get(core.writer()), why);
             rejectQueued();
             conditions.failAll(unavailable());
             handover.failAll(unavailable());
@@ -191,10 +193,14 @@ final class ReplicaLoop {
             post(() -> {
                 tickQueued.set(false);
                 long now = System.nanoTime();
+                core.awaited().tick(System.currentTimeMillis());
                 core.tick(TimeUnit.NANOSECONDS.toMillis(now));
                 handover.check(TimeUnit.NANOSECONDS.toMillis(now), durableVersion);
-                writes.expire(keys.applied().get(self), now);
+                writes.expire(keys.applied().get(core.writer()), now);
                 collecting = collecting && keys.collect(core.stable());
+                if (refusal().isEmpty()) {
+                    writes.repair(keys);
+                }
                 disk.tick(now);
             });
         }
@@ -233,7 +239,8 @@ final class ReplicaLoop {
     }
 
     private boolean isMember(Published state) {
-        return state.progress().peers().stream().anyMatch(peer -> peer.id().equals(self.peer()));
+        return state.replicas().contains(self)
+                && state.progress().peers().stream().anyMatch(peer -> peer.id().equals(self.peer()));
     }
 
     CompletableFuture<Void> configure(ReplicaFile offered) {
@@ -275,7 +282,25 @@ final class ReplicaLoop {
         return done;
     }
 
+    CompletableFuture<Void> retire(ReplicaFile offered, Duration timeout) {
+        Retirement retirement = new Retirement(self, offered.replicas(), core, handover);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        BooleanSupplier complete = () -> {
+            retirement.obstacle().ifPresent(done::completeExceptionally);
+            return retirement.isComplete();
+        };
+        post(
+                () -> {
+                    adopt(offered);
+                    conditions.add(complete, timeout, retirement::timedOut, done);
+                },
+                () -> done.completeExceptionally(
+                        new MembershipException(unavailable().getMessage())));
+        return done;
+    }
+
     private void settle() {
+        awaited.storeIfChanged();
         VersionVector before = keys.applied();
         takeWrites();
         perform();
@@ -286,7 +311,7 @@ final class ReplicaLoop {
             perform();
         }
         publish();
-        writes.answer(keys.applied().get(self));
+        writes.answer(keys.applied().get(core.writer()));
         conditions.check(System.nanoTime());
     }
 
@@ -295,9 +320,8 @@ final class ReplicaLoop {
         Optional<Rejected> refusal = refusal();
         if (refusal.isPresent()) {
             writes.rejectQueued(refusal.get());
-        } else if (!disk.isPersisting()
-                && writes.hasQueued()
-                && (clock.mayPrepare() || core.peers().isEmpty())) {
+        } else if (!disk.isPersisting() && writes.hasQueued()) {
+            clock.tick();
             writes.propose(keys);
         }
     }
@@ -365,7 +389,7 @@ final class ReplicaLoop {
 
     private void install(Action.FetchSnapshot request, SnapshotFetch.Fetched fetched) {
         VersionVector vector = fetched.vector();
-        if (!vector.covers(request.atLeast().join(core.durable())) || vector.get(self) < core.lastProposed()) {
+        if (!vector.covers(request.atLeast().join(core.durable())) || vector.get(core.writer()) < core.lastProposed()) {
             SnapshotFetch.discard(fetched.directory());
             fetchFailed(request, "it lacks writes that this replica has");
             return;
@@ -392,7 +416,11 @@ final class ReplicaLoop {
         Optional<String> problem = stopped.or(disk::diskFull)
                 .or(() -> disk.stall(System.nanoTime()))
                 .or(handover::refusal)
-                .or(clock::problem);
+                .or(clock::problem)
+                .or(() -> core.unmergeable()
+                        .map(peer -> "this replica and " + peer
+                                + " each have writes that only a checkpoint holds; if that lasts, stop one of the nodes,"
+                                + " run 'quorate peers remove' for it, start it again and see 'quorate salvage'"));
         published = Published.of(core, links.file(), applied, fetch.receivedBytes(), problem.or(() -> snapshotProblem));
     }
 

@@ -118,7 +118,8 @@ final class StoredKeys implements KeyStore {
 
     /** Deletes some tombstones, and returns true if there may be more. */
     boolean collect(VersionVector stable) {
-        boolean more = state.collect(this, stable, COLLECTED_PER_TICK) == COLLECTED_PER_TICK;
+        boolean more =
+                state.collect(this, stable, COLLECTED_PER_TICK, System.currentTimeMillis()) == COLLECTED_PER_TICK;
         flush();
         return more;
     }

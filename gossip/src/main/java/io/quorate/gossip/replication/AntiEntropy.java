@@ -136,6 +136,17 @@ final class AntiEntropy {
         }
     }
 
+    /** Takes a range of a removed replica if there is room. That replica repeats what is dropped. */
+    void receivedFromRemoved(LogRange range) {
+        if (!isFrozen() && log.hasRoomForPeers()) {
+            for (WriteBatch batch : range.batches()) {
+                if (log.isNext(batch) && log.admits(batch)) {
+                    log.accept(batch);
+                }
+            }
+        }
+    }
+
     /** Ends a handover or a fetch. The replica takes writes at least until the given time. */
     void snapshotEnded(long notBeforeMillis) {
         phase = Phase.IDLE;

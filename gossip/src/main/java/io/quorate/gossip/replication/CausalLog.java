@@ -125,6 +125,26 @@ final class CausalLog {
         return progress;
     }
 
+    /** Returns the writes that are accepted, or that may be without a further message. */
+    VersionVector acceptedOrHeld() {
+        VersionVector all = accepted;
+        for (NavigableMap<Long, WriteBatch> queue : held.values()) {
+            if (!queue.isEmpty()) {
+                all = all.with(queue.lastEntry().getValue().lastDot());
+            }
+        }
+        return all;
+    }
+
+    /** Drops the held batches that their writer no longer has, because their predecessors may never come. */
+    void dropForgotten(Origin writer, VersionVector has) {
+        held.forEach((origin, queue) -> {
+            while (origin.peer().equals(writer.peer()) && !queue.isEmpty() && queue.lastKey() > has.get(origin)) {
+                heldBytes -= queue.pollLastEntry().getValue().sizeBytes();
+            }
+        });
+    }
+
     void dropHeld() {
         held.clear();
         heldBytes = 0;

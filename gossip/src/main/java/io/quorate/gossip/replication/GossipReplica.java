@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -23,6 +24,8 @@ public final class GossipReplica {
     private final CausalLog log;
     private final AntiEntropy antiEntropy;
     private final PeerView own;
+    private final OwnOrigin writer;
+    private final AwaitedReplicas awaited = new AwaitedReplicas();
     /** The other configured replicas; none once this one is removed. */
     private final Map<Origin, PeerView> peers = new TreeMap<>();
 
@@ -34,11 +37,13 @@ public final class GossipReplica {
     /** The version of the set on disk, or -1. Only this one is reported, because a crash must not undo a fence. */
     private long durableVersion;
 
+    private Departure departure;
     private boolean joined;
     private boolean halted;
     private VersionVector floor;
     private VersionVector checkpoint = VersionVector.EMPTY;
     private VersionVector stable = VersionVector.EMPTY;
+    private VersionVector settled = VersionVector.EMPTY;
     private boolean ticked;
     private long nowMillis;
     private long exchangedMillis;
@@ -74,11 +79,11 @@ public final class GossipReplica {
             throw new IllegalArgumentException(
                     "replica " + self + " is newer than its set, version " + newest.version());
         }
+        this.writer = new OwnOrigin(self, newest.version());
         adoptNewest();
         if (stored.marker().filter(marker()::equals).isEmpty()) {
             log.mark(marker());
         }
-        checkOwnWrites("the checkpoint", checkpoint.get(self), stored.durable());
     }
 
     /** Limits which batches of peers are taken. A refused one stays in the peers' logs, and is asked for again later. */
@@ -99,11 +104,15 @@ public final class GossipReplica {
         if (replicas.contains(self)) {
             peers.values().forEach(peer -> peer.statusDue = true);
             antiEntropy.exchange(peers.values(), nowMillis);
+            awaited.arrived(log.durable());
+            writer.check(peers.values(), log.applied(), replicas.version());
             advanceFrontier();
+        } else if (durableVersion == replicas.version() && log.isIdle()) {
+            departure.exchange(replicas, floor, log.durable(), nowMillis);
         }
     }
 
-    /** Takes messages. Of a replica that is not configured, only a newer replica set is taken. */
+    /** Takes messages. Of a replica that is not configured, only a newer replica set and awaited writes are taken. */
     public void receive(Origin from, List<Message> messages) {
         for (Message message : messages) {
             PeerView peer = peers.get(from);
@@ -111,17 +120,38 @@ public final class GossipReplica {
                 receive(peer, message);
             } else if (message instanceof Message.Reconfigure change) {
                 configure(change.replicas());
-            } else if (message instanceof Message.Status status && status.version() < replicas.version()) {
-                actions.add(new Action.Send(from, List.of(new Message.Reconfigure(replicas))));
+            } else {
+                receiveFromOutside(from, message);
             }
+        }
+    }
+
+    private void receiveFromOutside(Origin from, Message message) {
+        boolean member = replicas.contains(self) && joined;
+        if (message instanceof Message.Status status) {
+            if (status.version() < replicas.version()) {
+                actions.add(new Action.Send(from, List.of(new Message.Reconfigure(replicas))));
+            } else if (member
+                    && status.version() == replicas.version()
+                    && status.awaited().get(from) > 0) {
+                actions.add(new Action.Send(from, List.of(awaited.offered(from, status.durable(), log.durable()))));
+            }
+        } else if (message instanceof Message.Pull answer) {
+            departure.answered(from, answer);
+        } else if (message instanceof Message.Range range && member && awaited.contains(from)) {
+            antiEntropy.receivedFromRemoved(range.range());
         }
     }
 
     private void receive(PeerView peer, Message message) {
         if (message instanceof Message.Status status) {
-            checkOwnWrites("replica " + peer.origin, status.durable().get(self), log.accepted());
-            if (!halted) {
-                peer.heard(status, self, nowMillis);
+            checkOwnWrites(peer.origin, status.durable().get(writer()));
+            if (!halted && status.awaited().get(peer.origin) == 0) {
+                peer.heard(status, self, writer(), nowMillis);
+                log.dropForgotten(peer.origin, status.durable());
+                if (!joined) {
+                    awaited.resume(status.awaited().without(self));
+                }
             }
         } else if (message instanceof Message.Push push) {
             push.batches().stream().filter(log::admits).forEach(this::pushed);
@@ -149,17 +179,35 @@ public final class GossipReplica {
         }
     }
 
-    /** A log that has lost synced writes would give their sequence numbers to other writes. */
-    private void checkOwnWrites(String holder, long sequence, VersionVector logged) {
-        if (sequence > logged.get(self) && !halted) {
+    /** The origin was checked after the start, so this takes a machine that went back to an earlier state together with its memory. */
+    private void checkOwnWrites(Origin holder, long sequence) {
+        if (writer.isChosen() && sequence > lastProposed() && !halted) {
             halted = true;
             actions.clear();
-            actions.add(
-                    new Action.Halt(holder + " has " + sequence + " writes of " + self + ", but its own log has only "
-                            + logged.get(self)
-                            + ". The log was lost or restored from an older copy. Remove this replica from the shard"
-                            + " and add it again"));
+            actions.add(new Action.Halt("replica " + holder + " has " + sequence + " writes of " + writer()
+                    + ", but its own log has only " + lastProposed()
+                    + ", so sequence numbers may have been used twice. Remove this replica from the shard, which"
+                    + " sets its data aside, and add it again"));
         }
+    }
+
+    /** Returns whether {@link #beginWriting} would now need no new origin. */
+    public boolean isOriginSettled() {
+        writer.check(peers.values(), log.applied(), replicas.version());
+        return writer.isChosen() || writer.isConfirmed();
+    }
+
+    /** Fixes the {@link #writer} until the next start. Call it before the first write is prepared. */
+    public void beginWriting(LongSupplier random) {
+        if (!writer.isChosen()) {
+            writer.check(peers.values(), log.applied(), replicas.version());
+            writer.choose(random.getAsLong());
+        }
+    }
+
+    /** Returns the origin of the replica's writes. */
+    public Origin writer() {
+        return writer.get();
     }
 
     /** Returns why the caller should prepare no further write. Batches that are already prepared may still be proposed. */
@@ -178,7 +226,7 @@ public final class GossipReplica {
 
     /** Returns the sequence number of the replica's last write, or 0. */
     public long lastProposed() {
-        return log.accepted().get(self);
+        return log.accepted().get(writer());
     }
 
     /** Takes the replica's next batch. It must have seen all writes of other origins that were reported as {@link #applied}. */
@@ -186,7 +234,7 @@ public final class GossipReplica {
         if (!joined) {
             throw new IllegalStateException(self + " proposes " + batch + " before it has joined");
         }
-        if (!batch.origin().equals(self) || !log.isNext(batch)) {
+        if (!batch.origin().equals(writer()) || !log.isNext(batch)) {
             throw new IllegalStateException(
                     self + " proposes " + batch + " after " + batch.seen() + ", but has " + log.accepted());
         }
@@ -203,9 +251,8 @@ public final class GossipReplica {
         for (StoredItem item : log.written()) {
             if (item instanceof WriteBatch batch) {
                 batches.add(batch);
-                PeerView writer = peers.get(batch.origin());
-                if (writer != null) {
-                    writer.statusDue = true;
+                for (PeerView peer : peers.values()) {
+                    peer.statusDue |= peer.origin.peer().equals(batch.origin().peer());
                 }
             } else if (item instanceof StoredItem.Marker marker
                     && marker.replicas().version() > durableVersion) {
@@ -220,29 +267,10 @@ public final class GossipReplica {
     }
 
     private void push(List<WriteBatch> batches) {
-        for (PeerView peer : peers.values()) {
-            List<WriteBatch> message = new ArrayList<>();
-            long bytes = 0;
-            for (WriteBatch batch : batches) {
-                if (batch.origin().equals(self) && peer.admit(batch, settings.windowBytes())) {
-                    int size = batch.sizeBytes();
-                    if (bytes + size > settings.rangeBytes()) {
-                        flush(peer, message);
-                        bytes = 0;
-                    }
-                    message.add(batch);
-                    bytes += size;
-                }
-            }
-            flush(peer, message);
-        }
-    }
-
-    private void flush(PeerView peer, List<WriteBatch> message) {
-        if (!message.isEmpty()) {
-            actions.add(new Action.Send(peer.origin, List.of(new Message.Push(message))));
-            message.clear();
-        }
+        List<WriteBatch> written = batches.stream()
+                .filter(batch -> writer.isChosen() && batch.origin().equals(writer()))
+                .toList();
+        peers.values().forEach(peer -> peer.push(written, settings, actions::add));
     }
 
     /** Reports what the state holds. Every batch that was prepared on an older state must have been proposed before. */
@@ -256,6 +284,8 @@ public final class GossipReplica {
         if (peer != null) {
             peer.reading = false;
             actions.add(new Action.Send(peer.origin, List.of(new Message.Range(request.id(), range))));
+        } else {
+            departure.rangeRead(request, range);
         }
     }
 
@@ -285,12 +315,14 @@ public final class GossipReplica {
         configure(newest);
     }
 
-    /** Takes a replica set, unless a newer one is known. Nothing more is accepted from the replicas that it lacks. */
+    /** Takes a replica set, unless a newer one is known. The replicas that it lacks are {@linkplain #awaited awaited}. */
     public void configure(ReplicaSet offered) {
         if (offered.version() > newest.version()) {
             newest = offered;
         }
         if (newest.version() > replicas.version() && !antiEntropy.isFetching()) {
+            peers.keySet().stream().filter(peer -> !newest.contains(peer)).forEach(awaited::begin);
+            newest.replicas().forEach(awaited::end);
             adoptNewest();
             log.mark(marker());
         }
@@ -298,6 +330,7 @@ public final class GossipReplica {
 
     private void adoptNewest() {
         replicas = newest;
+        departure = new Departure(self, replicas, settings, actions::add);
         List<Origin> others = replicas.contains(self) ? replicas.replicas() : List.of();
         peers.keySet().retainAll(others);
         others.stream()
@@ -308,12 +341,14 @@ public final class GossipReplica {
     }
 
     private void advanceFrontier() {
-        own.heard(status(), self, nowMillis);
+        own.heard(status(), self, writer(), nowMillis);
         VersionVector frontier = own.settled(log.applied(), replicas.version());
         for (PeerView peer : peers.values()) {
             frontier = frontier.meet(peer.settled(log.applied(), replicas.version()));
         }
-        if (!stable.covers(frontier)) {
+        settled = frontier;
+        boolean isFinal = !own.awaitsRemoved() && peers.values().stream().noneMatch(PeerView::awaitsRemoved);
+        if (isFinal && !stable.covers(frontier)) {
             stable = stable.join(frontier);
             actions.add(new Action.Stable(stable));
         }
@@ -372,7 +407,13 @@ public final class GossipReplica {
 
     private Message.Status status() {
         return new Message.Status(
-                durableVersion, joined, floor, log.applied().meet(log.durable()), log.durable(), log.accepted());
+                durableVersion,
+                joined,
+                floor,
+                log.applied().meet(log.durable()),
+                log.durable(),
+                log.acceptedOrHeld(),
+                awaited.deadlines());
     }
 
     private StoredItem.Marker marker() {
@@ -385,9 +426,9 @@ public final class GossipReplica {
         long[] sequences = new long[peers.size() + 1];
         int count = 0;
         for (PeerView peer : peers.values()) {
-            sequences[count++] = peer.durable.get(self);
+            sequences[count++] = peer.durable.get(writer());
         }
-        sequences[count++] = log.durable().get(self);
+        sequences[count++] = log.durable().get(writer());
         Arrays.sort(sequences);
         return required > count || !replicas.contains(self) ? 0 : sequences[count - required];
     }
@@ -395,11 +436,11 @@ public final class GossipReplica {
     /** Returns the configured replicas that are known to have an own write on disk. */
     public Set<Origin> holders(long sequence) {
         Set<Origin> holders = new TreeSet<>();
-        if (log.durable().get(self) >= sequence && replicas.contains(self)) {
+        if (log.durable().get(writer()) >= sequence && replicas.contains(self)) {
             holders.add(self);
         }
         peers.values().stream()
-                .filter(peer -> peer.durable.get(self) >= sequence)
+                .filter(peer -> peer.durable.get(writer()) >= sequence)
                 .forEach(peer -> holders.add(peer.origin));
         return holders;
     }
@@ -417,6 +458,29 @@ public final class GossipReplica {
     /** Returns the last {@link Action.Stable} frontier. It is empty after a restart. */
     public VersionVector stable() {
         return stable;
+    }
+
+    /** Returns the frontier of the last exchange, whether or not a removed replica is awaited. It can go back. */
+    public VersionVector settled() {
+        return settled;
+    }
+
+    /** Returns the removed replicas whose writes this one takes. The caller stores them, and tells them the time. */
+    public AwaitedReplicas awaited() {
+        return awaited;
+    }
+
+    /** Returns how far this replica has passed its writes on after its removal. */
+    public Departure.Stage departure() {
+        return departure.stage();
+    }
+
+    /** Returns a peer with which neither log nor snapshot can be exchanged, because each side lacks writes below the other's floor. */
+    public Optional<Origin> unmergeable() {
+        return peers.values().stream()
+                .filter(peer -> !log.accepted().covers(peer.floor) && !peer.durable.covers(floor))
+                .map(peer -> peer.origin)
+                .findFirst();
     }
 
     /** Returns what is known of the other configured replicas, in their order. */

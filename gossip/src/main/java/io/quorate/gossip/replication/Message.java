@@ -14,6 +14,8 @@ public sealed interface Message {
      * @param applied in its state and on its disk; every write that it has yet to take follows these
      * @param durable on its disk
      * @param accepted on its disk or on the way there
+     * @param awaited the removed replicas whose writes it still takes, each with a deadline; see {@link AwaitedReplicas}. A removed
+     *     replica names itself here to offer its writes
      */
     record Status(
             long version,
@@ -21,8 +23,20 @@ public sealed interface Message {
             VersionVector floor,
             VersionVector applied,
             VersionVector durable,
-            VersionVector accepted)
-            implements Message {}
+            VersionVector accepted,
+            VersionVector awaited)
+            implements Message {
+        /** Creates the status of a replica that awaits no removed one. */
+        public Status(
+                long version,
+                boolean joined,
+                VersionVector floor,
+                VersionVector applied,
+                VersionVector durable,
+                VersionVector accepted) {
+            this(version, joined, floor, applied, durable, accepted, VersionVector.EMPTY);
+        }
+    }
 
     /** New batches of the sender, which are on its disk. */
     record Push(List<WriteBatch> batches) implements Message {
@@ -32,7 +46,13 @@ public sealed interface Message {
     }
 
     /** Asks for the first batches, of any origin, that {@code have} lacks. */
-    record Pull(long id, VersionVector have) implements Message {}
+    record Pull(long id, VersionVector have) implements Message {
+        /** The id with which a member accepts a removed replica's offer. All of {@code have} is on its disk. */
+        public static final long OFFER_ACCEPTED = 0;
+
+        /** The id with which a member declines a removed replica's offer. All of {@code have} is on its disk. */
+        public static final long OFFER_DECLINED = -1;
+    }
 
     /** Answers the {@link Pull} with that id. */
     record Range(long id, LogRange range) implements Message {}

@@ -3,8 +3,11 @@ package io.quorate.gossip.replication;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** What a replica knows of one configured replica, which may be itself. Volatile: statuses rebuild it after a restart. */
 final class PeerView {
@@ -21,6 +24,9 @@ final class PeerView {
     VersionVector overdue = VersionVector.EMPTY;
     /** A new replica may take writes once it has applied this. */
     Optional<VersionVector> joinTarget = Optional.empty();
+
+    /** What the peer had when this replica first heard it, without what the peer has lost since. */
+    Optional<VersionVector> earliest = Optional.empty();
 
     /** No range is asked for earlier, because the last one held a batch that was not admitted. */
     long nextPullMillis = Long.MIN_VALUE;
@@ -41,26 +47,54 @@ final class PeerView {
         this.heardMillis = nowMillis;
     }
 
-    /** Takes a status, which may be older than an earlier one. */
-    void heard(Message.Status status, Origin self, long nowMillis) {
+    /** Takes a status in place of the last one. It may name fewer writes, because it was delayed or because the peer has lost some. */
+    void heard(Message.Status status, Origin self, Origin writer, long nowMillis) {
         heardMillis = nowMillis;
-        version = Math.max(version, status.version());
-        joined |= status.joined();
-        floor = floor.join(status.floor());
-        applied = applied.join(status.applied());
-        durable = durable.join(status.durable());
+        version = status.version();
+        joined = status.joined();
+        floor = status.floor();
+        applied = status.applied();
+        durable = status.durable();
         latest = Optional.of(status);
-        if (joinTarget.isEmpty() && status.joined() && status.version() >= self.joined()) {
-            joinTarget = Optional.of(status.durable());
+        awaited = awaited.filter(older -> status.accepted().covers(older.accepted()));
+        confirmed = confirmed.filter(older -> applied.covers(older.applied()));
+        earliest = Optional.of(earliest.orElse(status.accepted()).meet(status.accepted()));
+        if (status.joined() && status.version() >= self.joined()) {
+            joinTarget = Optional.of(joinTarget.orElse(durable).meet(durable));
         }
-        long acknowledged = durable.get(self);
+        long acknowledged = durable.get(writer);
         while (!unacknowledged.isEmpty() && unacknowledged.peek().last() <= acknowledged) {
             unacknowledgedBytes -= unacknowledged.remove().bytes();
         }
     }
 
+    /** Sends own batches as far as the window allows, in messages of bounded size. */
+    void push(List<WriteBatch> batches, ReplicationSettings settings, Consumer<Action> actions) {
+        List<WriteBatch> message = new ArrayList<>();
+        long bytes = 0;
+        for (WriteBatch batch : batches) {
+            if (admit(batch, settings.windowBytes())) {
+                int size = batch.sizeBytes();
+                if (bytes + size > settings.rangeBytes()) {
+                    flush(message, actions);
+                    bytes = 0;
+                }
+                message.add(batch);
+                bytes += size;
+            }
+        }
+        flush(message, actions);
+    }
+
+    private void flush(List<WriteBatch> message, Consumer<Action> actions) {
+        if (!message.isEmpty()) {
+            actions.accept(new Action.Send(origin, List.of(new Message.Push(message))));
+            message.clear();
+        }
+    }
+
     /** Counts a batch against the window. Returns false if the window is full; the peer will then pull the batch. */
-    boolean admit(WriteBatch batch, int windowBytes) {
+    private boolean admit(WriteBatch batch, int windowBytes) {
         if (unacknowledgedBytes >= windowBytes) {
             return false;
         }
@@ -89,5 +123,10 @@ final class PeerView {
                 .filter(status -> status.version() == currentVersion)
                 .map(Message.Status::applied)
                 .orElse(VersionVector.EMPTY);
+    }
+
+    /** Returns whether the peer could still take writes of a removed replica after the status that {@link #settled} counted. */
+    boolean awaitsRemoved() {
+        return confirmed.filter(status -> !status.awaited().isEmpty()).isPresent();
     }
 }

@@ -10,6 +10,7 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import java.nio.ByteBuffer;
@@ -25,6 +26,9 @@ import java.nio.ByteBuffer;
  *       the sender's clock: number
  * u32   CRC32C of all before
  * </pre>
+ *
+ * <p>A status carries each awaited replica inside its {@code accepted} vector, as the sequence number 2^60 plus the deadline. Release 0.2
+ * reads that as writes which have yet to arrive, and so keeps its tombstones too.
  */
 public final class ReplicationCodec {
     /** The longest packet. */
@@ -38,6 +42,7 @@ public final class ReplicationCodec {
     private static final int PULL = 3;
     private static final int RANGE = 4;
     private static final int RECONFIGURE = 5;
+    private static final long AWAITED = 1L << 60;
 
     private ReplicationCodec() {}
 
@@ -95,7 +100,11 @@ public final class ReplicationCodec {
             status.floor().writeTo(out);
             status.applied().writeTo(out);
             status.durable().writeTo(out);
-            status.accepted().writeTo(out);
+            VersionVector accepted = status.accepted();
+            for (Dot deadline : status.awaited().dots()) {
+                accepted = accepted.with(new Dot(deadline.origin(), AWAITED + deadline.sequence()));
+            }
+            accepted.writeTo(out);
         } else if (message instanceof Message.Push push) {
             out.u8(PUSH).list(push.batches(), (to, batch) -> batch.writeTo(to));
         } else if (message instanceof Message.Pull pull) {
@@ -114,19 +123,29 @@ public final class ReplicationCodec {
     private static Message read(Decoder in) {
         int kind = in.u8();
         return switch (kind) {
-            case STATUS ->
-                new Message.Status(
-                        in.counter(),
-                        in.flag(),
-                        VersionVector.readFrom(in),
-                        VersionVector.readFrom(in),
-                        VersionVector.readFrom(in),
-                        VersionVector.readFrom(in));
+            case STATUS -> readStatus(in);
             case PUSH -> new Message.Push(in.list(WriteBatch::readFrom));
             case PULL -> new Message.Pull(in.counter(), VersionVector.readFrom(in));
             case RANGE -> new Message.Range(in.counter(), new LogRange(in.list(WriteBatch::readFrom), in.flag()));
             case RECONFIGURE -> new Message.Reconfigure(ReplicaSet.readFrom(in));
             default -> throw in.corrupt("the message kind " + kind + " is unknown");
         };
+    }
+
+    private static Message.Status readStatus(Decoder in) {
+        long version = in.counter();
+        boolean joined = in.flag();
+        VersionVector floor = VersionVector.readFrom(in);
+        VersionVector applied = VersionVector.readFrom(in);
+        VersionVector durable = VersionVector.readFrom(in);
+        VersionVector accepted = VersionVector.readFrom(in);
+        VersionVector awaited = VersionVector.EMPTY;
+        for (Dot dot : accepted.dots()) {
+            if (dot.sequence() > AWAITED) {
+                awaited = awaited.with(new Dot(dot.origin(), dot.sequence() - AWAITED));
+                accepted = accepted.without(dot.origin()).join(durable);
+            }
+        }
+        return new Message.Status(version, joined, floor, applied, durable, accepted, awaited);
     }
 }

@@ -59,7 +59,7 @@ class ConvergenceTest {
         KEYS.forEach(key -> run.replicas.get(0).write(new Delete(key)));
         run.heal();
         for (KeyedReplica replica : run.replicas) {
-            replica.state.collect(replica.store, replica.applied, Integer.MAX_VALUE);
+            replica.state.collect(replica.store, replica.applied, Integer.MAX_VALUE, replica.nowMillis);
             assertThat(replica.rows()).containsOnlyKeys(Rows.HEADER);
         }
     }
@@ -112,7 +112,8 @@ class ConvergenceTest {
             switch (random.nextInt(10)) {
                 case 0, 1, 2 -> write(replica, command(key));
                 case 3 -> replica.get(key).ifPresent(state -> reads.put(key, state));
-                case 4 -> replica.state.collect(replica.store, stableAt(replica), 1 + random.nextInt(5));
+                case 4 ->
+                    replica.state.collect(replica.store, stableAt(replica), 1 + random.nextInt(5), replica.nowMillis);
                 case 5 -> {
                     replica.flush();
                     if (random.nextInt(4) == 0) {

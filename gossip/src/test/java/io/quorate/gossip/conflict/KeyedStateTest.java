@@ -76,11 +76,11 @@ class KeyedStateTest {
         b.write(put("old"));
         a.nowMillis++;
         a.write(new Delete(KEY));
-        assertThat(a.state.collect(a.store, b.applied, 10)).isZero();
+        assertThat(a.state.collect(a.store, b.applied, 10, a.nowMillis)).isZero();
         a.exchange(b);
         assertThat(a.get(KEY)).isEmpty();
         assertThat(a.summary().tombstones()).isOne();
-        assertThat(a.state.collect(a.store, a.applied, 10)).isOne();
+        assertThat(a.state.collect(a.store, a.applied, 10, a.nowMillis)).isOne();
         assertThat(a.summary().tombstones()).isZero();
         assertThat(a.summary().digest()).isEqualTo(b.summary().digest());
     }
@@ -89,8 +89,10 @@ class KeyedStateTest {
     void aReceiverDelaysAWriteFromADayAhead() {
         a.nowMillis += DAY_MILLIS;
         Bytes write = a.write(put("early")).write();
-        assertThat(b.state.delayMillis(write, b.nowMillis)).isEqualTo(DAY_MILLIS - 60_000);
-        assertThat(b.state.delayMillis(write, b.nowMillis + DAY_MILLIS - 60_000))
+        b.state.observeClock(a.origin, a.nowMillis);
+        a.state.observeClock(b.origin, a.nowMillis);
+        assertThat(b.state.delayMillis(a.origin, write, b.nowMillis)).isEqualTo(DAY_MILLIS - 60_000);
+        assertThat(b.state.delayMillis(a.origin, write, b.nowMillis + DAY_MILLIS - 60_000))
                 .isZero();
         a.nowMillis -= DAY_MILLIS;
         assertRefused(a, put("late"), Reason.CLOCK_DRIFT, "86400000 ms behind a write");

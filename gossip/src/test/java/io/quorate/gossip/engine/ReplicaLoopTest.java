@@ -83,6 +83,7 @@ class ReplicaLoopTest {
     void start() throws IOException {
         open();
         report(B, VersionVector.EMPTY);
+        report(C, VersionVector.EMPTY);
     }
 
     private void open() throws IOException {
@@ -190,11 +191,14 @@ class ReplicaLoopTest {
     }
 
     @Test
-    void aHaltedReplicaCanBeRemoved() {
-        report(B, FIRST_OF_A);
-        assertThatThrownBy(loop.awaitApplied(FIRST_OF_A, LONG)::join).hasMessageContaining("Remove this replica");
+    void aHaltedReplicaCanBeRemovedButNotDeleted() {
+        assertTakesAWrite();
+        VersionVector more = VersionVector.of(new Dot(A, 2));
+        report(B, more);
+        assertThatThrownBy(loop.awaitApplied(more, LONG)::join).hasMessageContaining("Remove this replica");
 
         assertThat(loop.handOver(ALL, LONG)).succeedsWithin(LONG);
+        assertThatThrownBy(loop.retire(ALL, LONG)::join).hasMessageContaining("sets its data aside");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class GossipReplicaTest {
@@ -32,6 +33,13 @@ class GossipReplicaTest {
         replica.takeActions();
         replica.persisted();
         return replica.takeActions();
+    }
+
+    @BeforeEach
+    void hearThePeer() {
+        VersionVector none = VersionVector.EMPTY;
+        replica.receive(B, List.of(new Message.Status(0, true, none, none, none, none)));
+        replica.beginWriting(() -> 0);
     }
 
     @Test

@@ -32,6 +32,7 @@ final class MetricHelp {
             Map.entry("quorate_failover_actions_total", "Changes that this node's planner has completed, by kind."),
             Map.entry("quorate_failover_failures_total", "Failed attempts of this node's planner, by kind."),
             Map.entry("quorate_gossip_log_bytes", "Size of a gossip replica's log."),
+            Map.entry("quorate_gossip_awaited_replicas", "Removed replicas whose writes may be outstanding."),
             Map.entry("quorate_gossip_unshipped_entries", "Writes taken here that no other replica has confirmed."),
             Map.entry("quorate_gossip_unstable_entries", "Writes that not all replicas are known to have applied."),
             Map.entry("quorate_gossip_silence_seconds", "Longest time since another replica was heard from."),

@@ -91,6 +91,15 @@ public interface MultiMasterGroup {
      */
     CompletableFuture<Void> handOver(ReplicaRoster roster, Duration timeout);
 
+    /**
+     * Takes a roster that lacks this replica, and passes the writes that only this replica has on to its members.
+     *
+     * @return completes when the replica may be deleted. It fails with {@link io.quorate.wal.log.MembershipException} of fate {@code
+     *     REFUSED} if the writes cannot be passed on, and {@code MEMBERS_CHANGED} if a newer roster has this replica. At the timeout, the
+     *     fate is {@code BUSY} if a member is taking the writes, and otherwise {@code INDETERMINATE}
+     */
+    CompletableFuture<Void> retire(ReplicaRoster current, Duration timeout);
+
     /** Returns the version of the roster that added this replica, or -1 while it waits to be added. */
     long joinedVersion();
 

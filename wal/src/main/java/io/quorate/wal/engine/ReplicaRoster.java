@@ -1,7 +1,9 @@
 package io.quorate.wal.engine;
 
+import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -12,10 +14,18 @@ import java.util.stream.Collectors;
 /**
  * The configured replicas of a multi-master shard. The metadata shard decides each version.
  *
- * @param version counts the changes, from 0
+ * @param version counts the changes, from 0, and jumps when the metadata is recovered
  * @param joined each replica with the version that added it
  */
 public record ReplicaRoster(long version, Map<Peer, Long> joined) {
+    /** How long the members take the writes of a replica that was removed while it was away. */
+    public static final Duration GRACE = Duration.ofDays(7);
+
+    /** What an operator must know about a replica that is removed while it is away. */
+    public static final String OUTSTANDING_WRITES =
+            "writes that no other replica has are lost unless it returns with its disk: within " + GRACE.toDays()
+                    + " days they are merged, and later they are set aside for 'quorate salvage'";
+
     public ReplicaRoster {
         joined = Map.copyOf(joined);
     }
@@ -49,5 +59,14 @@ public record ReplicaRoster(long version, Map<Peer, Long> joined) {
         Map<Peer, Long> fewer = new HashMap<>(joined);
         fewer.remove(peer);
         return new ReplicaRoster(version + 1, fewer);
+    }
+
+    /**
+     * Returns the roster with which recovered metadata continues. Its version is above all that the lost metadata has decided or may still
+     * decide, so every replica prefers it to those.
+     */
+    public ReplicaRoster recoveredBy(Generation metadata) {
+        return new ReplicaRoster(
+                Math.max(version, metadata.value() - metadata.created().value()), joined);
     }
 }

@@ -12,7 +12,8 @@ import java.util.Objects;
  * origin, so no sequence number is used twice. Written {@code n1.00000000deadbeef@0}.
  *
  * @param peer the node and its disk
- * @param joined the version of the shard's replica set that added it; 0 for the replicas that the shard was created with
+ * @param joined the version of the shard's replica set that added it; 0 for the replicas that the shard was created with. A replica
+ *     that may have forgotten writes uses a random number above all versions instead
  */
 public record Origin(PeerId peer, long joined) implements Comparable<Origin> {
     public Origin {

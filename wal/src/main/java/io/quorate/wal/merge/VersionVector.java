@@ -112,6 +112,12 @@ public final class VersionVector {
         return new VersionVector(origins, raised);
     }
 
+    /** Returns a vector that holds no write of an origin. */
+    public VersionVector without(Origin origin) {
+        return ofSorted(
+                dots().stream().filter(dot -> !dot.origin().equals(origin)).toList());
+    }
+
     /** Returns the union: the higher number for each origin. */
     public VersionVector join(VersionVector other) {
         if (covers(other)) {

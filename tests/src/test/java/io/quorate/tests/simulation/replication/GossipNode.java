@@ -30,6 +30,9 @@ import java.util.Optional;
 final class GossipNode {
     private record Waiting(long sequence, WriteConcern concern) {}
 
+    /** The disk at one moment. */
+    record Image(LogState stored, List<WriteBatch> log, ReplicaState checkpoint, VersionVector awaited) {}
+
     final Origin origin;
     final int host;
     final VirtualProcess process;
@@ -40,6 +43,10 @@ final class GossipNode {
     GossipReplica core;
     long clockOffsetMillis;
     int maxLagMillis = 2;
+    /** The writes that the disk had before it went back to an image. */
+    VersionVector forgotten = VersionVector.EMPTY;
+    /** The node does not start earlier, because restoring an image takes longer than any message. */
+    long restoredMillis;
 
     private final GossipCluster cluster;
     private final Simulator simulator;
@@ -49,6 +56,8 @@ final class GossipNode {
     private final Deque<WriteBatch> toApply = new ArrayDeque<>();
     private final List<Waiting> waiting = new ArrayList<>();
     private long lastPrepared;
+    private boolean writing;
+    private VersionVector awaited = VersionVector.EMPTY;
 
     GossipNode(GossipCluster cluster, Origin origin, int host, ReplicaSet addedBy) {
         this.cluster = cluster;
@@ -62,10 +71,13 @@ final class GossipNode {
     }
 
     private void store(StoredItem item) {
+        if (item instanceof WriteBatch batch && writing && batch.origin().equals(core.writer())) {
+            cluster.written(batch);
+        }
         stored = stored.with(item);
         if (item instanceof WriteBatch batch) {
             log.add(batch);
-            cluster.history.stored(origin, batch);
+
         } else {
             log.removeIf(batch -> stored.floor().covers(batch.lastDot()));
         }
@@ -75,13 +87,47 @@ final class GossipNode {
         return stored.durable().join(checkpoint.applied);
     }
 
+    VersionVector everOnDisk() {
+        return onDisk().join(forgotten);
+    }
+
+    Image image() {
+        return new Image(stored, List.copyOf(log), checkpoint, awaited);
+    }
+
+    Image emptyImage() {
+        return new Image(LogState.EMPTY, List.of(), new ReplicaState(cluster.policy), VersionVector.EMPTY);
+    }
+
+    /** Stops the node, and replaces its disk. */
+    void restore(Image image) {
+        crash();
+        simulator.trace(() -> origin + " goes back to " + image.stored());
+        forgotten = forgotten.join(onDisk());
+        stored = image.stored();
+        checkpoint = image.checkpoint();
+        awaited = image.awaited();
+        log.clear();
+        log.addAll(image.log());
+        if (forgotten.get(origin) > onDisk().get(origin)) {
+            simulator.count(GossipMilestone.OWN_WRITES_FORGOTTEN);
+        }
+        cluster.restored();
+        restoredMillis = simulator.now() + 400;
+        simulator.after(400, this::start);
+    }
+
+    private void apply(WriteBatch batch) {
+        state.apply(batch, cluster.forgetful.contains(batch.origin()));
+    }
+
     boolean hasJoined() {
         return origin.joined() == 0
                 || stored.marker().filter(StoredItem.Marker::joined).isPresent();
     }
 
     void start() {
-        if (process.isUp()) {
+        if (process.isUp() || simulator.now() < restoredMillis) {
             return;
         }
         simulator.trace(() -> origin + " starts with " + stored);
@@ -89,17 +135,21 @@ final class GossipNode {
         state = checkpoint.copy();
         log.stream()
                 .filter(batch -> !checkpoint.applied.covers(batch.lastDot()))
-                .forEach(state::apply);
+                .forEach(this::apply);
         core = new GossipReplica(origin, addedBy, stored, checkpoint.applied, cluster.settings);
         core.checkpointed(checkpoint.applied);
         core.admitOnly(this::admits);
-        lastPrepared = core.lastProposed();
+        core.awaited().resume(awaited);
+        core.awaited().tick(clock());
+        lastPrepared = 0;
+        writing = false;
         tick();
     }
 
     private boolean admits(WriteBatch batch) {
-        boolean early =
-                state.rules.delayMillis(batch.writes().get(batch.writes().size() - 1), clock()) > 0;
+        boolean early = state.rules.delayMillis(
+                        batch.origin(), batch.writes().get(batch.writes().size() - 1), clock())
+                > 0;
         if (early) {
             simulator.count(GossipMilestone.HELD_FOR_ITS_CLOCK);
         }
@@ -118,7 +168,13 @@ final class GossipNode {
     }
 
     private void tick() {
-        post(() -> core.tick(simulator.now()));
+        post(() -> {
+            core.awaited().tick(clock());
+            core.tick(simulator.now());
+        });
+        if (core.refusal().isEmpty()) {
+            repair();
+        }
         if (simulator.chance(0.1)) {
             checkpoint = state.copy();
             VersionVector vector = checkpoint.applied;
@@ -127,8 +183,38 @@ final class GossipNode {
         process.after(cluster.settings.exchangeMillis(), this::tick);
     }
 
+    private void repair() {
+        List<Bytes> repairs = state.rules.repairs(state.store, core.settled());
+        if (!repairs.isEmpty()) {
+            simulator.count(GossipMilestone.LATE_WRITE_REPAIRED);
+            beginWriting();
+            cluster.history.repaired(propose(repairs));
+        }
+    }
+
+    private void beginWriting() {
+        if (!writing) {
+            writing = true;
+            core.beginWriting(() -> simulator.between(0, 1 << 30));
+            lastPrepared = core.lastProposed();
+            if (!core.writer().equals(origin)) {
+                simulator.count(GossipMilestone.TEMPORARY_ORIGIN);
+                if (restoredMillis > 0) {
+                    cluster.forgetful.add(core.writer());
+                }
+            }
+        }
+    }
+
+    private WriteBatch propose(List<Bytes> writes) {
+        WriteBatch batch = new WriteBatch(core.writer(), lastPrepared + 1, state.applied, writes);
+        lastPrepared = batch.last();
+        post(() -> core.propose(batch));
+        return batch;
+    }
+
     private long clock() {
-        return 1_000_000 + simulator.now() + clockOffsetMillis;
+        return cluster.epochMillis + simulator.now() + clockOffsetMillis;
     }
 
     /** Queues an event for the core's thread. */
@@ -142,6 +228,7 @@ final class GossipNode {
                 while (!events.isEmpty()) {
                     events.remove().run();
                 }
+                awaited = core.awaited().deadlines();
                 core.takeActions().forEach(this::perform);
                 waiting.removeIf(this::answer);
             });
@@ -151,7 +238,7 @@ final class GossipNode {
     private boolean answer(Waiting write) {
         boolean met = core.acknowledged(write.concern()) >= write.sequence();
         if (met) {
-            cluster.acknowledged(new Dot(origin, write.sequence()), write.concern(), core.replicas());
+            cluster.acknowledged(new Dot(core.writer(), write.sequence()), write.concern(), core.replicas());
         }
         return met;
     }
@@ -165,9 +252,10 @@ final class GossipNode {
             return false;
         }
         state.rules.tick(simulator.now());
+        beginWriting();
         List<Bytes> writes = new ArrayList<>();
         for (MergeCommand command : commands) {
-            Dot dot = new Dot(origin, lastPrepared + writes.size() + 1);
+            Dot dot = new Dot(core.writer(), lastPrepared + writes.size() + 1);
             try {
                 writes.add(state.rules.prepare(state.store, command.encode(), dot, state.applied, clock()));
                 cluster.history.prepared(dot, state.applied, command);
@@ -176,11 +264,9 @@ final class GossipNode {
             }
         }
         if (!writes.isEmpty()) {
-            WriteBatch batch = new WriteBatch(origin, lastPrepared + 1, state.applied, writes);
+            WriteBatch batch = propose(writes);
             simulator.trace(() -> batch + " after " + batch.seen() + ": " + List.of(commands));
-            lastPrepared = batch.last();
             waiting.add(new Waiting(batch.last(), concern));
-            post(() -> core.propose(batch));
         }
         return !writes.isEmpty();
     }
@@ -200,7 +286,7 @@ final class GossipNode {
             disk.access(() -> post(() -> core.rangeRead(read, read(read))));
         } else if (action instanceof Action.Stable stable) {
             cluster.checkStable(stable.frontier(), core.replicas());
-            if (state.collect(stable.frontier())) {
+            if (state.collect(stable.frontier(), clock())) {
                 simulator.count(GossipMilestone.TOMBSTONE_COLLECTED);
             }
         } else if (action instanceof Action.FetchSnapshot fetch) {
@@ -237,7 +323,9 @@ final class GossipNode {
                 to.host,
                 () -> to.post(() -> {
                     to.state.rules.tick(simulator.now());
-                    to.state.rules.observeClock(origin, sent);
+                    if (to.core.replicas().contains(origin)) {
+                        to.state.rules.observeClock(origin, sent);
+                    }
                     to.core.receive(origin, send.messages());
                 }));
     }
@@ -255,7 +343,9 @@ final class GossipNode {
                     return new LogRange(batches, true);
                 }
                 batches.add(batch);
-                if (!batch.origin().equals(origin)) {
+                if (request.id() == Message.Pull.OFFER_ACCEPTED) {
+                    simulator.count(GossipMilestone.WRITE_OF_A_REMOVED_REPLICA_PASSED_ON);
+                } else if (!batch.origin().peer().equals(origin.peer())) {
                     simulator.count(GossipMilestone.RELAYED);
                 }
             }
@@ -265,7 +355,7 @@ final class GossipNode {
 
     private void applyNext() {
         for (int most = simulator.between(1, 8); most > 0 && !toApply.isEmpty(); most--) {
-            state.apply(toApply.remove());
+            apply(toApply.remove());
         }
         VersionVector applied = state.applied;
         post(() -> core.applied(applied));
@@ -286,8 +376,8 @@ final class GossipNode {
                 }));
         process.after(simulator.between(20, 120), () -> {
             Optional<ReplicaState> usable = arrived.stream()
-                    .filter(snapshot ->
-                            snapshot.applied.covers(request.atLeast()) && snapshot.applied.get(origin) >= lastPrepared)
+                    .filter(snapshot -> snapshot.applied.covers(request.atLeast())
+                            && snapshot.applied.get(core.writer()) >= lastPrepared)
                     .findFirst();
             usable.ifPresentOrElse(this::install, () -> post(core::snapshotFailed));
         });

@@ -12,7 +12,11 @@ enum GossipRule {
     STABLE_IS_EVERYWHERE,
     /** A state takes no batch that is concurrent with its stable frontier. */
     STABLE_IS_FINAL,
-    /** An acknowledged write is lost only if all replicas that held it were removed. */
+    /** No two different writes with one dot are on disks at the same time. */
+    DOTS_ARE_UNIQUE,
+    /** A removed replica that returns passes its writes on, and reports that only when a member has them. */
+    REMOVED_PASSES_ON,
+    /** An acknowledged write is lost only if all replicas that held it were removed or have lost it. */
     ACKNOWLEDGED_SURVIVES,
     /** In the end, each state equals one that took the same writes and never collected a tombstone. */
     EQUAL_STATE,

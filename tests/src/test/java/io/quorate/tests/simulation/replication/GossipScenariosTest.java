@@ -1,17 +1,19 @@
 package io.quorate.tests.simulation.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.gossip.replication.LogState;
+import io.quorate.gossip.replication.Departure;
 import io.quorate.gossip.replication.ReplicationSettings;
 import io.quorate.gossip.replication.WriteRefusal;
 import io.quorate.tests.simulation.Simulator;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.MergeCommand;
+import io.quorate.wal.merge.VersionVector;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class GossipScenariosTest {
@@ -25,6 +27,11 @@ class GossipScenariosTest {
     private final GossipNode a = cluster.members().get(0);
     private final GossipNode b = cluster.members().get(1);
     private final GossipNode c = cluster.members().get(2);
+
+    @BeforeEach
+    void letTheReplicasMeet() {
+        simulator.runFor(500);
+    }
 
     private void write(GossipNode node, MergeCommand... commands) {
         assertThat(node.write(WriteConcern.ONE, commands)).isTrue();
@@ -51,10 +58,59 @@ class GossipScenariosTest {
         write(a, new MergeCommand.Put(KEY, Y), new MergeCommand.Delete(KEY));
         cluster.remove(c);
         simulator.runFor(1_000);
-        assertThat(a.core.stable().get(a.origin)).isEqualTo(2);
+        write(c, new MergeCommand.Put(X, X));
         cluster.healAndCheck();
         assertThat(a.state.get(KEY)).isEmpty();
+        assertThat(a.state.get(X)).isPresent();
         assertThat(c.core.refusal()).contains(WriteRefusal.REMOVED);
+    }
+
+    @Test
+    void tombstonesWaitForARemovedReplicaOnlyUntilItHasReturned() {
+        cluster.network.isolate(c.host);
+        write(c, new MergeCommand.Put(X, X));
+        cluster.remove(c);
+        write(a, new MergeCommand.Delete(KEY));
+        assertThat(a.core.stable().isEmpty()).isTrue();
+
+        cluster.network.mendAll();
+        simulator.runFor(2_000);
+        assertThat(c.core.departure()).isEqualTo(Departure.Stage.COMPLETE);
+        assertThat(a.core.stable().count()).isEqualTo(2);
+    }
+
+    @Test
+    void aRemovedReplicaThatReturnsTooLateKeepsItsWrites() {
+        cluster.network.isolate(c.host);
+        write(c, new MergeCommand.Put(KEY, X));
+        cluster.remove(c);
+        write(a, new MergeCommand.Delete(KEY));
+        cluster.endGrace();
+        simulator.runFor(1_000);
+        assertThat(a.core.stable().count()).isOne();
+
+        cluster.healAndCheck();
+        assertThat(c.core.departure()).isEqualTo(Departure.Stage.IMPOSSIBLE);
+        assertThat(a.state.get(KEY)).isEmpty();
+    }
+
+    @Test
+    void aRemovedReplicaPassesItsWritesToAMemberThatItNeverKnew() {
+        cluster.network.isolate(c.host);
+        write(c, new MergeCommand.Put(KEY, X));
+        cluster.add();
+        simulator.runFor(1_000);
+        cluster.remove(a);
+        simulator.runFor(1_000);
+        cluster.remove(c);
+        b.post(() -> b.core.configure(cluster.replicas));
+        simulator.runFor(1_000);
+        GossipNode stranger = cluster.add();
+        simulator.runFor(2_000);
+        cluster.members().stream().filter(node -> node != stranger).forEach(cluster::remove);
+
+        cluster.healAndCheck();
+        assertThat(stranger.state.get(KEY)).isPresent();
     }
 
     @Test
@@ -102,6 +158,8 @@ class GossipScenariosTest {
         simulator.runFor(2_000);
         cluster.remove(a);
         cluster.remove(b);
+        a.crash();
+        b.crash();
         simulator.runFor(1_000);
         cluster.healAndCheck();
         assertThat(simulator.countOf(GossipMilestone.SNAPSHOT_AFTER_A_HANDOVER)).isEqualTo(1);
@@ -128,14 +186,27 @@ class GossipScenariosTest {
     }
 
     @Test
-    void aReplicaWhoseLogWasLostHaltsWhenItHearsOfItsOwnWrites() {
-        write(a, new MergeCommand.Put(KEY, X));
-        a.crash();
-        a.stored = LogState.EMPTY;
-        a.checkpoint = new ReplicaState(cluster.policy);
-        a.start();
-        assertThatThrownBy(() -> simulator.runFor(1_000))
-                .hasMessageContaining("has 1 writes of " + a.origin + ", but its own log has only 0");
+    void aReplicaThatLostItsFilesAndWritesAloneConvergesWithBothSetsOfWrites() {
+        write(a, new MergeCommand.Increment(WriteHistory.COUNTER, 1));
+        simulator.runFor(10_000);
+        a.restore(a.emptyImage());
+        cluster.network.isolate(a.host);
+        simulator.runFor(1_000);
+        write(a, new MergeCommand.Increment(WriteHistory.COUNTER, 10));
+
+        cluster.healAndCheck();
+        assertThat(a.state.get(WriteHistory.COUNTER).orElseThrow().counter()).hasValue(11);
+    }
+
+    @Test
+    void restartsAmongRunningPeersAddNoOrigin() {
+        for (int i = 0; i < 3; i++) {
+            a.crash();
+            a.start();
+            simulator.runFor(500);
+            write(a, new MergeCommand.Put(KEY, X));
+        }
+        assertThat(b.state.applied).isEqualTo(VersionVector.of(new Dot(a.origin, 3)));
     }
 
     @Test

@@ -7,8 +7,11 @@ import io.quorate.tests.simulation.VirtualNetwork;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.merge.MergeCommand;
+import io.quorate.wal.merge.Origin;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -31,7 +34,13 @@ public final class RandomGossipRun implements Consumer<Simulator> {
         ADD,
         REMOVE,
         WIPE,
-        LOSE_THE_SOURCE
+        LOSE_THE_SOURCE,
+        REMOVE_WHILE_AWAY,
+        FORGOTTEN_DELETION,
+        IMAGE,
+        LOST_FILES,
+        CLOCK_FAR_AHEAD,
+        LOST_METADATA
     }
 
     @Override
@@ -47,8 +56,9 @@ public final class RandomGossipRun implements Consumer<Simulator> {
                 simulator,
                 simulator.oneOf(3, 3, 3, 3, 3, 4, 4, 5, 5, simulator.between(6, 9)),
                 settings,
-                simulator.pick(List.of("lww", "siblings")));
+                simulator.pick(List.of("lww", "lww", "siblings", "merge:any")));
         Faults faults = new Faults(cluster);
+        simulator.runFor(simulator.oneOf(0, 100, 100, 100));
         int pause = simulator.oneOf(10, 30, 60);
         while (simulator.now() < FAULTS_MILLIS) {
             MergeCommand[] commands = Stream.generate(() -> command(simulator))
@@ -66,7 +76,7 @@ public final class RandomGossipRun implements Consumer<Simulator> {
     private static MergeCommand command(Simulator simulator) {
         Bytes key = Bytes.utf8("k" + simulator.between(0, 3));
         Bytes value = Bytes.utf8("v" + simulator.now());
-        return switch (simulator.between(0, 10)) {
+        return switch (simulator.between(0, 12)) {
             case 0, 1, 2 -> new MergeCommand.Put(key, value);
             case 3, 4 -> new MergeCommand.Delete(key);
             case 5 -> new MergeCommand.Increment(WriteHistory.COUNTER, simulator.between(1, 9));
@@ -74,6 +84,8 @@ public final class RandomGossipRun implements Consumer<Simulator> {
             case 7 -> new MergeCommand.UpdateSet(WriteHistory.SET, List.of(), List.of(key));
             case 8 -> new MergeCommand.UpdateMap(WriteHistory.MAP, Map.of(key, value), List.of());
             case 9 -> new MergeCommand.UpdateMap(WriteHistory.MAP, Map.of(), List.of(key));
+            case 10 -> new MergeCommand.Increment(WriteHistory.RESET_COUNTER, simulator.between(1, 9));
+            case 11 -> new MergeCommand.Delete(WriteHistory.RESET_COUNTER);
             default -> new MergeCommand.Delete(simulator.pick(List.of(key, WriteHistory.SET, WriteHistory.MAP)));
         };
     }
@@ -83,12 +95,14 @@ public final class RandomGossipRun implements Consumer<Simulator> {
         private final GossipCluster cluster;
         private final Simulator simulator;
         private final Swarm<Fault> swarm;
+        private final Map<Origin, GossipNode.Image> images = new TreeMap<>();
         private boolean removedSinceSafe;
 
         Faults(GossipCluster cluster) {
             this.cluster = cluster;
             this.simulator = cluster.simulator;
             this.swarm = new Swarm<>(simulator, Fault.class);
+            cluster.members().forEach(node -> images.put(node.origin, node.image()));
         }
 
         void inject() {
@@ -114,12 +128,21 @@ public final class RandomGossipRun implements Consumer<Simulator> {
                 case HUNG_DISK -> node.disk.setHung(true);
                 case FULL_DISK -> node.disk.setFull(true);
                 case CLOCK -> node.clockOffsetMillis = simulator.between(-1_500, 1_500);
+                case FORGOTTEN_DELETION -> forgetADeletion(node);
+                case IMAGE -> takeOrRestoreImage(node);
+                case LOST_FILES -> restore(node, node.emptyImage(), command(simulator));
+                case CLOCK_FAR_AHEAD -> writeInTheFuture(node);
+                case LOST_METADATA -> cluster.recoverMetadata();
+                case REMOVE_WHILE_AWAY -> {
+                    network.isolate(node.host);
+                    change(Fault.REMOVE, node);
+                }
                 default -> change(fault, node);
             }
             return () -> {
                 switch (fault) {
                     case BAD_LINKS -> network.set(VirtualNetwork.Conditions.reliable(3));
-                    case ONE_WAY_CUT, ISOLATE -> network.mendAll();
+                    case ONE_WAY_CUT, ISOLATE, REMOVE_WHILE_AWAY -> network.mendAll();
                     case CRASH -> node.start();
                     case PAUSE -> node.process.resume();
                     case SLOW -> node.maxLagMillis = 2;
@@ -129,6 +152,55 @@ public final class RandomGossipRun implements Consumer<Simulator> {
                     default -> simulator.trace(() -> "changes are not undone");
                 }
             };
+        }
+
+        private void takeOrRestoreImage(GossipNode node) {
+            if (images.containsKey(node.origin) && simulator.chance(0.8)) {
+                restore(node, images.get(node.origin), command(simulator));
+            } else {
+                images.put(node.origin, node.image());
+            }
+        }
+
+        /** Like a removal, this takes a log away. The node may start alone and with the clock of its image. */
+        private void restore(GossipNode node, GossipNode.Image image, MergeCommand first) {
+            if (!isSafe()
+                    || cluster.members().stream()
+                            .anyMatch(other -> other.process.isUp() && !other.process.isRunning())) {
+                return;
+            }
+            removedSinceSafe = true;
+            node.restore(image);
+            images.put(node.origin, image);
+            simulator.after(400, () -> {
+                node.start();
+                node.clockOffsetMillis = simulator.oneOf(0, -3_000, -3_000);
+                if (simulator.chance(0.7)) {
+                    node.write(WriteConcern.ONE, first, command(simulator), command(simulator));
+                }
+                node.clockOffsetMillis = 0;
+            });
+        }
+
+        /** The node writes to a key, with the clock of its image, after the others have deleted the key and collected the tombstone. */
+        private void forgetADeletion(GossipNode node) {
+            GossipNode.Image image = node.image();
+            Bytes key = Bytes.utf8("deleted" + simulator.now());
+            simulator.runFor(10);
+            simulator.pick(cluster.members()).write(WriteConcern.ONE, new MergeCommand.Delete(key));
+            simulator.runFor(150);
+            restore(node, image, new MergeCommand.Put(key, key));
+        }
+
+        /** The node has just started, so it has heard no other clock. */
+        private void writeInTheFuture(GossipNode node) {
+            node.crash();
+            node.start();
+            node.clockOffsetMillis = Duration.ofDays(365).toMillis();
+            if (node.write(WriteConcern.ONE, command(simulator), command(simulator))) {
+                simulator.count(GossipMilestone.WRITE_FROM_THE_FUTURE);
+            }
+            node.clockOffsetMillis = 0;
         }
 
         private void change(Fault fault, GossipNode node) {

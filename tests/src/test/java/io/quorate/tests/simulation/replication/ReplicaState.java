@@ -42,13 +42,14 @@ final class ReplicaState {
         return copy;
     }
 
-    void apply(WriteBatch batch) {
+    /** @param mayBeLate its writer may have forgotten writes that it had reported */
+    void apply(WriteBatch batch, boolean mayBeLate) {
         RuleViolation.check(
                 batch.first() == applied.get(batch.origin()) + 1 && applied.covers(batch.seen()),
                 GossipRule.ONCE_IN_CAUSAL_ORDER,
                 () -> batch + " has seen " + batch.seen() + ", and comes after " + applied);
         RuleViolation.check(
-                batch.seen().with(batch.lastDot()).covers(stable),
+                mayBeLate || batch.seen().with(batch.lastDot()).covers(stable),
                 GossipRule.STABLE_IS_FINAL,
                 () -> batch + " has seen only " + batch.seen() + " of the stable " + stable);
         for (int i = 0; i < batch.writes().size(); i++) {
@@ -59,9 +60,9 @@ final class ReplicaState {
     }
 
     /** Collects tombstones, and returns whether there were any. */
-    boolean collect(VersionVector frontier) {
+    boolean collect(VersionVector frontier, long nowMillis) {
         stable = stable.join(frontier);
-        return rules.collect(store, frontier, 10_000) > 0;
+        return rules.collect(store, frontier, 10_000, nowMillis) > 0;
     }
 
     Optional<KeyState> get(Bytes key) {

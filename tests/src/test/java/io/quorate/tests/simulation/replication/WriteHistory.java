@@ -7,7 +7,6 @@ import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.KeyState;
 import io.quorate.wal.merge.MergeCommand;
-import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +20,9 @@ import java.util.TreeSet;
 /** All writes of a run, and what the final state must be because of them. */
 final class WriteHistory {
     static final Bytes COUNTER = Bytes.utf8("counter");
+    /** A counter that is also deleted, so that only the comparison of states checks it. */
+    static final Bytes RESET_COUNTER = Bytes.utf8("reset-counter");
+
     static final Bytes SET = Bytes.utf8("set");
     static final Bytes MAP = Bytes.utf8("map");
 
@@ -55,10 +57,17 @@ final class WriteHistory {
         writes.put(dot, new Write(dot, seen, command));
     }
 
-    void stored(Origin where, WriteBatch batch) {
-        if (batch.origin().equals(where)) {
-            batches.add(batch);
+    /** A repair has no command of its own, and may take the dot of a write that was lost. */
+    void repaired(WriteBatch batch) {
+        for (int i = 0; i < batch.writes().size(); i++) {
+            writes.remove(batch.dot(i));
         }
+    }
+
+    /** Notes a batch that its writer has stored. It replaces those with its dots, which no disk holds any more. */
+    void stored(WriteBatch batch) {
+        batches.removeIf(lost -> lost.origin().equals(batch.origin()) && lost.last() >= batch.first());
+        batches.add(batch);
     }
 
     boolean hasWritesOutside(VersionVector survivors) {
@@ -69,7 +78,9 @@ final class WriteHistory {
     void check(ConflictPolicy policy, List<ReplicaState> states) {
         VersionVector survivors = states.get(0).applied;
         ReplicaState reference = new ReplicaState(policy);
-        batches.stream().filter(batch -> survivors.covers(batch.lastDot())).forEach(reference::apply);
+        batches.stream()
+                .filter(batch -> survivors.covers(batch.lastDot()))
+                .forEach(batch -> reference.apply(batch, false));
         List<Write> kept = writes.values().stream()
                 .filter(write -> survivors.covers(write.dot()))
                 .toList();
@@ -112,7 +123,7 @@ final class WriteHistory {
                 .anyMatch(value -> writes.stream().anyMatch(later -> later.follows(value.dot())));
         long counted = found.map(state -> state.counter().orElse(0)).orElse(0L);
         RuleViolation.check(
-                present.equals(elements) && counted == sum && !returned,
+                present.equals(elements) && (counted == sum || key.equals(RESET_COUNTER)) && !returned,
                 GossipRule.WRITES_KEEP_THEIR_MEANING,
                 () -> "key " + key.utf8() + " is " + found + " after " + writes);
     }
