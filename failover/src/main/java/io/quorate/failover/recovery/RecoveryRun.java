@@ -73,6 +73,7 @@ final class RecoveryRun {
         each(Treatment.REBUILD, this::rebuild);
         progress.accept("recording the shards in the metadata");
         calls.onLeader(ShardId.METADATA, RecoveryProtocol.ADOPT, adoption(), calls.deadline());
+        each(Treatment.NONE, this::announceRoster);
         each(Treatment.REBUILD, this::readmit);
         each(Treatment.DROP_LOST, this::dropLost);
         progress.accept("removing the lost nodes from the cluster");
@@ -191,6 +192,28 @@ final class RecoveryRun {
                 .map(replica -> census.inventoryOf(replica.peer()).rosters().get(shard.name()))
                 .ifPresent(roster -> found.set("roster", RosterJson.write(roster)));
         return found;
+    }
+
+    /** Gives the replicas of a gossip shard the roster that outranks all of the lost metadata. Removing a lost member does that too. */
+    private void announceRoster(ShardDescriptor shard) {
+        if (!shard.consensus().isMultiMaster()
+                || census.remainsOf(shard.shard()).bestInformed().isEmpty()) {
+            return;
+        }
+        ObjectNode arguments = ClusterCalls.none()
+                .put("shard", shard.shard().value())
+                .put("generation", shard.generation().value());
+        JsonNode roster = calls.onLeader(ShardId.METADATA, AdminProtocol.ROSTER_CHANGE, arguments, calls.deadline());
+        arguments.set("roster", roster);
+        for (Peer member : RosterJson.read(roster).peers()) {
+            if (plan.survivors().contains(member.id())
+                    && census.inventoryOf(member.id()).rosters().containsKey(shard.shard())) {
+                census.call(
+                        member.id(),
+                        AdminProtocol.ROSTER_PUT,
+                        arguments.put("peer", member.id().toString()));
+            }
+        }
     }
 
     /** The other survivors join empty and are sent the state, so no two replicas can differ. */

@@ -318,6 +318,7 @@ public final class GossipReplica {
     /** Takes a replica set, unless a newer one is known. The replicas that it lacks are {@linkplain #awaited awaited}. */
     public void configure(ReplicaSet offered) {
         if (offered.version() > newest.version()) {
+            writer.check(peers.values(), log.applied(), replicas.version());
             newest = offered;
         }
         if (newest.version() > replicas.version() && !antiEntropy.isFetching()) {
@@ -396,11 +397,12 @@ public final class GossipReplica {
         for (PeerView peer : peers.values()) {
             if (peer.statusDue) {
                 peer.statusDue = false;
+                // A silent peer may have gone back to a set from before this replica was added.
+                boolean mayLackTheSet =
+                        peer.version < replicas.version() || nowMillis - peer.heardMillis > settings.timeoutMillis();
                 actions.add(new Action.Send(
                         peer.origin,
-                        peer.version < replicas.version()
-                                ? List.of(new Message.Reconfigure(replicas), status())
-                                : List.of(status())));
+                        mayLackTheSet ? List.of(new Message.Reconfigure(replicas), status()) : List.of(status())));
             }
         }
     }

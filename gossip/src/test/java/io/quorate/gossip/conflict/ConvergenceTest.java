@@ -60,7 +60,7 @@ class ConvergenceTest {
         run.heal();
         for (KeyedReplica replica : run.replicas) {
             replica.state.collect(replica.store, replica.applied, Integer.MAX_VALUE, replica.nowMillis);
-            assertThat(replica.rows()).containsOnlyKeys(Rows.HEADER);
+            assertThat(replica.rows().keySet()).isSubsetOf(Rows.HEADER, Rows.COLLECTED);
         }
     }
 

@@ -22,6 +22,7 @@ import io.quorate.wal.merge.MergeResult;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -96,6 +97,55 @@ class KeyedStateTest {
                 .isZero();
         a.nowMillis -= DAY_MILLIS;
         assertRefused(a, put("late"), Reason.CLOCK_DRIFT, "86400000 ms behind a write");
+    }
+
+    @Test
+    void onceTheClocksAgreeAWriteFromADayAheadSpreadsAndRaisesOnlyTheStampsOfItsKey() {
+        a.nowMillis += DAY_MILLIS;
+        Bytes write = a.write(put("early")).write();
+        a.nowMillis -= DAY_MILLIS;
+        b.state.observeClock(a.origin, a.nowMillis);
+        assertThat(b.state.delayMillis(a.origin, write, b.nowMillis)).isZero();
+        b.pull(a);
+        b.write(new MergeCommand.Delete(KEY));
+        a.pull(b);
+        a.state.collect(a.store, a.applied, 10, a.nowMillis);
+
+        a.write(put("later"));
+        a.write(new Put(utf8("other"), utf8("z")));
+        b.pull(a);
+        assertThat(b.values(KEY)).containsExactly("later");
+        assertThat(KeyState.timeMillis(b.get(utf8("other")).orElseThrow().stamp()))
+                .isEqualTo(a.nowMillis);
+    }
+
+    @Test
+    void aPutThatArrivesAfterItsTombstoneWasCollectedIsWrittenAgainAlsoAfterARestart() {
+        KeyedReplica restored = new KeyedReplica(3, "lww");
+        restored.nowMillis -= 1_000;
+        a.write(new MergeCommand.Delete(KEY));
+        a.state.collect(a.store, a.applied, 10, a.nowMillis);
+        a.restart();
+        restored.write(put("late"));
+        a.exchange(restored);
+        assertThat(restored.values(KEY)).isEmpty();
+        assertThat(Stream.of(Rows.COLLECTED, Rows.of(Rows.LATE, KEY)).map(row -> HexFormat.of()
+                        .formatHex(a.store.get(row).orElseThrow().toArray())))
+                .containsExactly(
+                        "01018bcfe56800000002046e3100000000000000010002",
+                        "01046e3300000000000000030002018bcfe56800000002046e3100000000000000010002");
+
+        a.restart();
+        assertThat(a.state.repairs(a.store, VersionVector.EMPTY)).isEmpty();
+        a.apply(new KeyedReplica.Logged(
+                new Dot(a.origin, 2),
+                a.applied,
+                a.state.repairs(a.store, a.applied).get(0)));
+        restored.pull(a);
+        assertThat(restored.values(KEY)).containsExactly("late");
+        assertThat(restored.summary().digest()).isEqualTo(a.summary().digest());
+        assertThat(a.state.repairs(a.store, a.applied)).isEmpty();
+        assertThat(KeyQueries.awaitsRepair(a.store)).isFalse();
     }
 
     @Test

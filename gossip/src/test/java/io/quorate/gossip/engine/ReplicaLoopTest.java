@@ -18,6 +18,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.io.Directory;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -199,6 +200,47 @@ class ReplicaLoopTest {
 
         assertThat(loop.handOver(ALL, LONG)).succeedsWithin(LONG);
         assertThatThrownBy(loop.retire(ALL, LONG)::join).hasMessageContaining("sets its data aside");
+    }
+
+    @Test
+    void aRemovedReplicaIsStillAwaitedAfterARestart() throws IOException {
+        loop.configure(WITHOUT_C).join();
+        close();
+        start();
+
+        assertThat(loop.published().awaited()).isOne();
+    }
+
+    @Test
+    void aReplicaRetiresOnlyWhenAMemberHasItsWrites() {
+        ReplicaFile withoutA = new ReplicaFile(A, ALL.replicas().without(A), ADDRESSES);
+        assertTakesAWrite();
+        assertThatThrownBy(loop.retire(withoutA, Duration.ZERO)::join).hasMessageContaining("no member has confirmed");
+        assertRejected(put(), RejectReason.UNAVAILABLE, "removed");
+
+        repeat(() -> List.of(B, C)
+                .forEach(member ->
+                        receive(member, 0, new Message.Pull(Message.Pull.OFFER_DECLINED, VersionVector.EMPTY))));
+        assertThatThrownBy(loop.retire(withoutA, LONG)::join).hasMessageContaining("can no longer merge");
+
+        receive(B, 0, new Message.Pull(Message.Pull.OFFER_DECLINED, FIRST_OF_A));
+        assertThat(loop.retire(withoutA, LONG)).succeedsWithin(LONG);
+    }
+
+    @Test
+    void lostMetadataCanNeitherChangeNorRetireAReplicaThatKnowsTheRecoveredRoster() {
+        ReplicaRoster shared = loop.published().roster();
+        ReplicaRoster recovered = shared.recoveredBy(Generation.FIRST.recovered());
+        ReplicaRoster lost =
+                shared.without(shared.peers().get(2)).without(shared.peers().get(0));
+        loop.configure(ReplicaFile.seenBy(A, recovered)).join();
+
+        receive(
+                B,
+                System.currentTimeMillis(),
+                new Message.Reconfigure(ReplicaFile.seenBy(B, lost).replicas()));
+        assertThatThrownBy(loop.retire(ReplicaFile.seenBy(A, lost), LONG)::join).hasMessageContaining("newer version");
+        assertThat(loop.published().roster()).isEqualTo(recovered);
     }
 
     @Test

@@ -48,6 +48,20 @@ class ReplicationCodecTest {
     }
 
     @Test
+    void anAwaitedReplicaIsEncodedAsWritesThatHaveYetToArrive() {
+        Message awaiting = new Message.Status(2, true, ONE, TWO, TWO, TWO, VersionVector.of(new Dot(B, 5)));
+        Message asRelease02SeesIt = new Message.Status(2, true, ONE, TWO, TWO, TWO.with(new Dot(B, (1L << 60) + 5)));
+
+        assertThat(encode(awaiting)).isEqualTo(encode(asRelease02SeesIt));
+        assertThat(ReplicationCodec.decode(encode(awaiting)).messages()).containsExactly(awaiting);
+    }
+
+    private static Bytes encode(Message message) {
+        return ReplicationCodec.encode(
+                new ReplicationPacket(PACKET.shard(), Generation.FIRST, A, B, List.of(message), 0));
+    }
+
+    @Test
     void everyTruncationAndEveryFlippedBitIsRefused() {
         Bytes whole = ReplicationCodec.encode(PACKET);
         for (int at = 0; at < whole.length(); at++) {

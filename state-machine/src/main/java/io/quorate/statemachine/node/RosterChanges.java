@@ -128,8 +128,12 @@ final class RosterChanges {
             if (!e.error().equals(AdminProtocol.MEMBERS_CHANGED)) {
                 throw e;
             }
-            progress.accept(peer.id().node() + " still has the replica that was removed earlier; deleting it");
-            delete(peer, roster.joined().get(peer));
+            progress.accept(peer.id().node()
+                    + " still has the replica that was removed earlier; deleting it once its writes are safe");
+            calls.eventually(
+                    calls.deadline(),
+                    "the earlier replica on " + peer.id().node(),
+                    () -> delete(peer, roster, roster.joined().get(peer)));
             open(peer, roster);
         }
         announce(roster, roster.peers());
@@ -202,11 +206,11 @@ final class RosterChanges {
         ReplicaRoster after = decide(arguments().put("remove", node.value()).put("version", before.version()));
         announce(after, after.peers());
         if (down) {
-            progress.accept(leaving.id() + " is down; writes that no other replica has are lost");
+            progress.accept(leaving.id() + " is down; " + ReplicaRoster.OUTSTANDING_WRITES);
             return;
         }
         try {
-            delete(leaving, after.version());
+            delete(leaving, after, after.version());
         } catch (AdminException e) {
             progress.accept(
                     "the data of shard " + shard.shard() + " on " + node + " was not deleted: " + e.getMessage());
@@ -214,9 +218,10 @@ final class RosterChanges {
     }
 
     /** Deletes a node's replica, unless that version of the roster or a later one has added it. */
-    private void delete(Peer peer, long version) {
+    private JsonNode delete(Peer peer, ReplicaRoster current, long version) {
         ObjectNode arguments =
                 DescriptorJson.write(shard).put("peer", peer.id().toString()).put("joinedBefore", version);
-        calls.callChecked(peer, AdminProtocol.ROSTER_DROP, arguments, STEP);
+        arguments.set("roster", RosterJson.write(current));
+        return calls.callChecked(peer, AdminProtocol.ROSTER_DROP, arguments, STEP);
     }
 }

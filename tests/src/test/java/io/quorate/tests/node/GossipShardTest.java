@@ -245,12 +245,28 @@ class GossipShardTest {
         awaitConverged(List.of("n3"), 100);
     }
 
+    @Test
+    void aReplicaThatWasRemovedWhileAwayPassesItsWritesOnBeforeItIsAddedAgain() throws IOException {
+        write(ALL, 1, WriteConcern.ALL);
+        nodes.stop("n1");
+        nodes.stop("n2");
+        write(List.of("n3"), 10, WriteConcern.ONE);
+        nodes.stop("n3");
+        nodes.start("n1");
+        nodes.start("n2");
+        admin.removePeer(CARTS, new NodeId("n3"));
+
+        admin.addPeer(CARTS, nodes.start("n3"), true);
+        awaitConverged(ALL, 13);
+        await().atMost(TIMEOUT).until(() -> ALL.stream().allMatch(name -> isZero(name, "gossip.awaited")));
+    }
+
     private boolean isStable(String name) {
-        return replica(name)
-                .metrics()
-                .getGauges((metric, gauge) -> metric.contains("gossip.unstable"))
-                .values()
-                .stream()
+        return isZero(name, "gossip.unstable");
+    }
+
+    private boolean isZero(String name, String gaugeName) {
+        return replica(name).metrics().getGauges((metric, gauge) -> metric.contains(gaugeName)).values().stream()
                 .map(gauge -> gauge.getValue())
                 .toList()
                 .equals(List.of(0L));

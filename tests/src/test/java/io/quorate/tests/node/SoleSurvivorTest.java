@@ -10,6 +10,7 @@ import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.tests.cluster.Partition;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
@@ -71,6 +72,11 @@ class SoleSurvivorTest {
             }
             cluster.assertHas(late, 1);
             assertThat(cluster.members(gossip)).isEqualTo("{n1=VOTER}");
+            MultiMasterReplica survivor =
+                    (MultiMasterReplica) cluster.host("n1").find(gossip).orElseThrow();
+            assertThat(survivor.group().roster().orElseThrow().version())
+                    .as("above all rosters of the lost metadata")
+                    .isGreaterThan(1_000_000);
             cluster.put(gossip, 0, 1, "n1");
             cluster.admin.removeShard(gone);
             assertThat(cluster.admin.shards().findValuesAsText("shard"))

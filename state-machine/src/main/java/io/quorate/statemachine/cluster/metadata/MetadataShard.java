@@ -13,6 +13,7 @@ import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
+import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -70,6 +71,10 @@ public final class MetadataShard {
     /** Returns how far this replica has applied the metadata's log. It grows with every change. */
     public long appliedLsn() {
         return shard.status().applied().value();
+    }
+
+    public Generation generation() {
+        return shard.descriptor().generation();
     }
 
     public ClusterId cluster() {

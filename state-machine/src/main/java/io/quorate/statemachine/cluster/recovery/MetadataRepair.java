@@ -61,10 +61,12 @@ public record MetadataRepair(MetadataShard metadata) {
         if (found.has("roster")) {
             Optional<ObjectNode> stored = metadata.get(RosterJson.key(shard));
             ReplicaRoster roster = RosterJson.read(found.get("roster"));
-            if (stored.map(RosterJson::read)
+            ReplicaRoster recovered = stored.map(RosterJson::read)
                     .filter(its -> its.version() >= roster.version())
-                    .isEmpty()) {
-                put(RosterJson.key(shard), stored, RosterJson.write(roster));
+                    .orElse(roster)
+                    .recoveredBy(metadata.generation());
+            if (!stored.map(RosterJson::read).equals(Optional.of(recovered))) {
+                put(RosterJson.key(shard), stored, RosterJson.write(recovered));
             }
         }
         ShardRecord record = age == 0

@@ -41,7 +41,7 @@ final class GossipCluster {
     final ConflictPolicy policy;
     final WriteHistory history = new WriteHistory();
     final Map<Origin, GossipNode> nodes = new TreeMap<>();
-    /** The temporary origins of replicas that went back to an image. Only their writes may miss a stable frontier. */
+    /** The temporary origins of replicas that went back to an image, or joined after one did. Only their writes may miss a frontier. */
     final Set<Origin> forgetful = new TreeSet<>();
 
     ReplicaSet replicas;

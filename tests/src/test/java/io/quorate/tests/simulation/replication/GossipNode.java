@@ -199,7 +199,9 @@ final class GossipNode {
             lastPrepared = core.lastProposed();
             if (!core.writer().equals(origin)) {
                 simulator.count(GossipMilestone.TEMPORARY_ORIGIN);
-                if (restoredMillis > 0) {
+                if (restoredMillis > 0
+                        || origin.joined() > 0
+                                && cluster.nodes.values().stream().anyMatch(node -> node.restoredMillis > 0)) {
                     cluster.forgetful.add(core.writer());
                 }
             }

@@ -199,6 +199,24 @@ class GossipScenariosTest {
     }
 
     @Test
+    void aReplicaWhoseImageKnowsNoneOfTheMembersLearnsOfThem() {
+        GossipNode.Image image = a.image();
+        GossipNode added = cluster.add();
+        for (GossipNode old : List.of(b, c)) {
+            simulator.runFor(1_000);
+            old.crash();
+            cluster.remove(old);
+        }
+        simulator.runFor(1_000);
+        a.restore(image);
+        simulator.runFor(500);
+        write(a, new MergeCommand.Put(KEY, X));
+
+        simulator.runFor(3_000);
+        assertThat(added.state.get(KEY)).isPresent();
+    }
+
+    @Test
     void restartsAmongRunningPeersAddNoOrigin() {
         for (int i = 0; i < 3; i++) {
             a.crash();

@@ -1,5 +1,6 @@
 package io.quorate.tests.simulation.replication;
 
+import io.quorate.gossip.conflict.KeyedState;
 import io.quorate.gossip.replication.GossipReplica;
 import io.quorate.tests.simulation.PatchedBuild;
 import io.quorate.tests.simulation.SeedRuns;
@@ -31,10 +32,7 @@ class PlantedGossipBugsTest {
                 "replicas.count(concern);",
                 "Math.min(replicas.count(concern), 1 + (int) peers().stream().filter(p -> p.silentMillis() < 200).count());"),
         ACKNOWLEDGED_BEFORE_THE_SYNC(
-                GossipRule.CONCERN_IS_MET,
-                "PeerView",
-                "durable.join(status.durable())",
-                "durable.join(status.accepted())"),
+                GossipRule.CONCERN_IS_MET, "PeerView", "durable = status.durable();", "durable = status.accepted();"),
         FRONTIER_SKIPS_SILENT_REPLICAS(
                 GossipRule.STABLE_IS_EVERYWHERE,
                 "GossipReplica",
@@ -49,23 +47,42 @@ class PlantedGossipBugsTest {
                 GossipRule.PROGRESS,
                 "AntiEntropy",
                 "!flowing.contains(dot.origin())",
-                "!flowing.contains(dot.origin()) && dot.origin().equals(peer.origin)");
+                "!flowing.contains(dot.origin()) && dot.origin().peer().equals(peer.origin.peer())"),
+        NUMBERS_CONTINUE_UNCONFIRMED(GossipRule.DOTS_ARE_UNIQUE, "OwnOrigin", "confirmed ? self", "true ? self"),
+        PEERS_NEVER_FORGET(
+                GossipRule.PROGRESS,
+                "PeerView",
+                "version = status.version();",
+                "version = Math.max(version, status.version());"),
+        REMOVED_REPLICA_IS_NOT_AWAITED(GossipRule.REMOVED_PASSES_ON, "GossipReplica", "awaited::begin", "awaited::end"),
+        ANY_ANSWER_ENDS_A_DEPARTURE(
+                GossipRule.REMOVED_PASSES_ON, "Departure", "answer.have().covers(offer.get().durable())", "true"),
+        TOMBSTONES_DO_NOT_WAIT_FOR_THE_REMOVED(GossipRule.STABLE_IS_FINAL, "GossipReplica", "isFinal &&", ""),
+        LATE_WRITE_IS_NOT_REPAIRED(
+                GossipRule.EQUAL_STATE, "conflict.LateWrites", "effect.stamp() <= collected.stamp()", "false"),
+        WRITE_FROM_THE_FUTURE_WAITS(
+                GossipRule.PROGRESS, "conflict.KeyedState", "&& clock.isBehind(writer, nowMillis)", ""),
+        STAMP_IGNORES_ITS_KEY(
+                GossipRule.WRITES_KEEP_THEIR_MEANING, "conflict.KeyedState", "record.highestStamp() + 1", "0");
 
         private final GossipRule breaks;
         private final PatchedBuild.Patch patch;
 
         PlantedBug(GossipRule breaks, String className, String before, String after) {
             this.breaks = breaks;
-            this.patch =
-                    PatchedBuild.Patch.ofMain("gossip", "io.quorate.gossip.replication." + className, before, after);
+            this.patch = PatchedBuild.Patch.ofMain(
+                    "gossip",
+                    "io.quorate.gossip." + (className.contains(".") ? "" : "replication.") + className,
+                    before,
+                    after);
         }
     }
 
     @ParameterizedTest
     @EnumSource
     void someSeedBreaksTheExpectedRuleAndPassesWithoutTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
-        Consumer<Simulator> withBug =
-                PatchedBuild.load(RandomGossipRun.class, List.of(GossipReplica.class), List.of(bug.patch), directory);
+        Consumer<Simulator> withBug = PatchedBuild.load(
+                RandomGossipRun.class, List.of(GossipReplica.class, KeyedState.class), List.of(bug.patch), directory);
         SeedRuns.assertFindsBug(withBug, new RandomGossipRun(), bug.breaks, MAX_SEEDS);
     }
 }

@@ -164,9 +164,7 @@ public final class RandomGossipRun implements Consumer<Simulator> {
 
         /** Like a removal, this takes a log away. The node may start alone and with the clock of its image. */
         private void restore(GossipNode node, GossipNode.Image image, MergeCommand first) {
-            if (!isSafe()
-                    || cluster.members().stream()
-                            .anyMatch(other -> other.process.isUp() && !other.process.isRunning())) {
+            if (!isSafe()) {
                 return;
             }
             removedSinceSafe = true;
