@@ -1,5 +1,5 @@
 #!/bin/sh
-# Records what an earlier build offers to scripts, for InterfaceTest: NAME/commands.txt, answers.txt, operations.txt and benchmarks.txt,
+# Records what an earlier build offers to scripts, for InterfaceTest: text files in the directory NAME,
 # beside this script. It runs the scenarios of this tree on that build. A file that exists is left alone.
 #
 #   write-snapshots.sh NAME [BUILD]    BUILD is what release.sh takes; by default the commit NAME
@@ -29,6 +29,7 @@ record() {
 }
 
 record commands.txt 1
+record openapi.txt 1
 record answers.txt 3
 record operations.txt 3
 record benchmarks.txt 1

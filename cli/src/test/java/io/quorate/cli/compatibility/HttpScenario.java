@@ -59,8 +59,7 @@ final class HttpScenario {
 
     /** The node caches these views, and the health monitor fills them in over time, so each is read once it is complete. */
     void views() {
-        OpenApiFacts.add(
-                snapshot, CommandReply.parse(send("GET /openapi.json", "").body()));
+        assertThat(send("GET /openapi.json", "").statusCode()).isEqualTo(200);
         Recorder.eventually().untilAsserted(() -> {
             JsonNode topology =
                     CommandReply.parse(send("GET /replication/topology", "").body());

@@ -26,6 +26,12 @@ class InterfaceTest {
     }
 
     @Test
+    void thePromisesOfTheOpenApiDocumentStay() throws IOException {
+        assertNoBreak("openapi.txt", OpenApiFacts.take());
+    }
+
+    @Test
+    @Tag("integration")
     void theHttpApiAndTheAnswersOfEnginesFailoverAndRecoveryStay() throws IOException, InterruptedException {
         assertNoBreak("operations.txt", OperationsScenario.take(directory));
     }

@@ -1,6 +1,9 @@
 package io.quorate.cli.compatibility;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -16,6 +19,15 @@ final class OpenApiFacts {
     private OpenApiFacts(Snapshot snapshot, JsonNode document) {
         this.snapshot = snapshot;
         this.document = document;
+    }
+
+    /** Takes the snapshot of the document that the build on the class path serves. */
+    static Snapshot take() throws IOException {
+        try (InputStream in = OpenApiFacts.class.getResourceAsStream("/io/quorate/server/api/openapi.json")) {
+            Snapshot snapshot = new Snapshot();
+            add(snapshot, CommandReply.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8)));
+            return snapshot;
+        }
     }
 
     static void add(Snapshot snapshot, JsonNode document) {

@@ -22,6 +22,7 @@ final class WriteSnapshot {
         Snapshot snapshot =
                 switch (file.getFileName().toString()) {
                     case "commands.txt" -> DeclaredInterface.take(Path.of(args[1]), directory);
+                    case "openapi.txt" -> OpenApiFacts.take();
                     case "answers.txt" -> ClusterScenario.take(directory);
                     case "operations.txt" -> OperationsScenario.take(directory);
                     case "benchmarks.txt" -> ProcessScenario.take(directory);
