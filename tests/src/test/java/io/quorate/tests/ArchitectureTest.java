@@ -52,6 +52,7 @@ class ArchitectureTest {
         "io.quorate.failover.detector..",
         "io.quorate.failover.plan..",
         "io.quorate.statemachine.app..",
+        "io.quorate.statemachine.authority..",
         "io.quorate.statemachine.replica..",
         "io.quorate.statemachine.wire..",
         "io.quorate.statemachine.client.core.."

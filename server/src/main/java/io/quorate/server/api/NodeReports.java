@@ -7,6 +7,7 @@ import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.rpc.NewestGenerations;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -54,6 +55,10 @@ final class NodeReports {
         metadataLeader().ifPresent(this::addFindings);
     }
 
+    List<String> stale() {
+        return NewestGenerations.problemsIn(statuses.values());
+    }
+
     List<SetAsideReplica> setAside() {
         return SetAsideReplica.in(statuses.values());
     }
@@ -72,8 +77,10 @@ final class NodeReports {
                     status.path("dismissed").asText(status.path("problem").asText()));
         } else if (statuses.putIfAbsent(name, status) == null) {
             for (JsonNode replica : status.path("shards")) {
-                replicas.computeIfAbsent(replica.path("shard").asText(), shard -> new ArrayList<>())
-                        .add(replica);
+                if (!replica.path(NewestGenerations.SUPERSEDED).asBoolean()) {
+                    replicas.computeIfAbsent(replica.path("shard").asText(), shard -> new ArrayList<>())
+                            .add(replica);
+                }
             }
         }
     }

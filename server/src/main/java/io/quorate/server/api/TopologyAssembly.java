@@ -196,6 +196,7 @@ final class TopologyAssembly {
         nodes.values().stream()
                 .filter(node -> node.health() != Health.HEALTHY)
                 .forEach(node -> problems.add("node " + node.name() + ": " + node.reason()));
+        problems.addAll(reports.stale());
         SetAsideReplica.finding(reports.setAside()).ifPresent(problems::add);
         List<ShardView> active = shards.stream()
                 .filter(shard -> shard.lifecycle() == ShardRecord.State.ACTIVE)

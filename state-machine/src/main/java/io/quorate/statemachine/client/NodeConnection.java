@@ -63,7 +63,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
         this.liveness = new Liveness(loop.config().connectTimeout().toNanos(), now);
         this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
         gathered.add(new ClientRequest.Hello(
-                ClientRequest.Hello.ACCESS_CONTROL, loop.binding().cluster()));
+                ClientRequest.Hello.GENERATIONS, loop.binding().cluster()));
     }
 
     void start() {

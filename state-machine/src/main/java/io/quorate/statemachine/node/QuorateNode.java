@@ -40,7 +40,6 @@ import io.quorate.statemachine.service.ChunkService;
 import io.quorate.statemachine.service.ClientService;
 import io.quorate.statemachine.service.QuorateServices;
 import io.quorate.statemachine.service.ServedNode;
-import io.quorate.statemachine.service.ShardLocator;
 import io.quorate.statemachine.service.ShipService;
 import io.quorate.statemachine.service.StreamLimits;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -386,7 +385,8 @@ public final class QuorateNode implements AutoCloseable {
 
     private GrpcServices.Customizer services(ClusterId cluster, RatisShardHost shards) {
         ServedNode self = new ServedNode(cluster, identity().peer());
-        ClientService clients = new ClientService(self, shards, ShardLocator.neighbours(shards), StreamLimits.DEFAULT);
+        ClientService clients =
+                new ClientService(self, shards, new InformedLocator(shards.shards()), StreamLimits.DEFAULT);
         QuorateServices services =
                 new QuorateServices(clients, standbysOf(shards), new ChunkService(self, chunks), operations);
         return (server, types) -> guard(services.customize(server, types));
@@ -449,6 +449,7 @@ public final class QuorateNode implements AutoCloseable {
 
     private void reconcile() {
         try {
+            operations.authority().publish();
             host().map(RatisShardHost::shards).ifPresent(addressRecords::poll);
             host().flatMap(shards -> shards.find(MetadataShard.ID))
                     .filter(shard -> shard.status().leads())
@@ -495,7 +496,7 @@ public final class QuorateNode implements AutoCloseable {
 
     private void watch() {
         try {
-            host().flatMap(shards -> standing.look(identity().cluster().orElseThrow(), shards.all()))
+            host().flatMap(shards -> standing.look(identity().cluster().orElseThrow(), shards.shards()))
                     .ifPresent(this::dismiss);
         } catch (RuntimeException e) {
             log.warn("[{}] cannot ask whether it is part of its cluster: {}", config.node(), e.getMessage());

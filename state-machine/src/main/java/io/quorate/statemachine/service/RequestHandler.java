@@ -1,6 +1,7 @@
 package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.authority.GenerationFloor;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /** Gives the requests of one stream to the shards; every request is answered exactly once. Called by one thread at a time. */
 final class RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
-    private static final int PROTOCOL = Hello.ACCESS_CONTROL;
+    private static final int PROTOCOL = Hello.GENERATIONS;
 
     private final ServedShards served;
     private final ResultRoom results;
@@ -48,6 +49,7 @@ final class RequestHandler {
     private Optional<String> wrongCluster = Optional.empty();
 
     private boolean knowsMultiMaster;
+    private boolean knowsGenerations;
     /** The reason for a missing role. Older clients get one that they know and do not retry. */
     private RejectReason denied = RejectReason.INVALID;
 
@@ -122,6 +124,7 @@ final class RequestHandler {
                 .map(wanted -> "node " + identity.self().node() + " belongs to cluster " + identity.cluster()
                         + ", the request is for cluster " + wanted);
         knowsMultiMaster = hello.protocol() >= Hello.MULTI_MASTER;
+        knowsGenerations = hello.protocol() >= Hello.GENERATIONS;
         if (hello.protocol() >= Hello.ACCESS_CONTROL) {
             denied = RejectReason.PERMISSION_DENIED;
         }
@@ -155,7 +158,20 @@ final class RequestHandler {
     }
 
     private Location locate(Locate locate) {
-        Optional<HostedShard> shard = served.directory().find(locate.shard());
+        ShardLocator locator = served.locator();
+        Optional<HostedShard> shard =
+                served.directory().find(locate.shard()).filter(replica -> !locator.isSuperseded(replica));
+        Location location = locate(locate, shard);
+        return locator.floorOf(locate.shard())
+                .filter(floor -> knowsGenerations)
+                .map(floor -> shard.map(replica -> new GenerationFloor(
+                                floor.era(), replica.descriptor().generation()))
+                        .orElse(floor))
+                .map(location::withFloor)
+                .orElse(location);
+    }
+
+    private Location locate(Locate locate, Optional<HostedShard> shard) {
         if (shard.isEmpty()) {
             List<Peer> others = served.locator().peersOf(locate.shard());
             return new Location(locate.id(), Optional.empty(), Optional.empty(), Optional.empty(), 0, Lsn.ZERO, others);

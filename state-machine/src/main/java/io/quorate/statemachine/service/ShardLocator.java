@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.authority.GenerationFloor;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.topology.Peer;
@@ -7,6 +8,7 @@ import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Knows where to ask for a shard that this node does not serve. Called by transport threads: must not block. */
@@ -14,6 +16,16 @@ import java.util.TreeMap;
 public interface ShardLocator {
     /** Peers that may serve the shard; empty if none is known. */
     List<Peer> peersOf(ShardId shard);
+
+    /** Returns the lowest generation that may serve the shard, if this node keeps track of that. */
+    default Optional<GenerationFloor> floorOf(ShardId shard) {
+        return Optional.empty();
+    }
+
+    /** Returns true if clients must look for another replica than this local one. */
+    default boolean isSuperseded(HostedShard replica) {
+        return false;
+    }
 
     /** Names all peers of the shards that are served here: somebody to ask next. */
     static ShardLocator neighbours(ShardDirectory shards) {

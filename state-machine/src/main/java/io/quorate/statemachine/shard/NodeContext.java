@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard;
 
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.batch.WriteLimits;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -9,6 +10,7 @@ import io.quorate.wal.stripe.chunk.ChunkNodes;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * What a shard shares with the others of its node.
@@ -24,4 +26,5 @@ public record NodeContext(
         ChunkNodes chunks,
         InstantSource wallClock,
         WriteLimits limits,
+        Function<HostedShard, ServingGate> gates,
         Consumer<UUID> reopen) {}

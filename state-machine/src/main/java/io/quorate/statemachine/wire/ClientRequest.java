@@ -29,6 +29,9 @@ public sealed interface ClientRequest {
         /** The first version that knows the reject reason {@code PERMISSION_DENIED}. */
         public static final int ACCESS_CONTROL = 3;
 
+        /** The first version in which a location names a generation. */
+        public static final int GENERATIONS = 4;
+
         public Hello {
             if (protocol < 1 || protocol > 0xffff) {
                 throw new IllegalArgumentException("protocol " + protocol + " is not within 1 to 65535");

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.wire;
 
+import io.quorate.statemachine.authority.GenerationFloor;
 import io.quorate.statemachine.wire.ServerResponse.CommittedRun;
 import io.quorate.statemachine.wire.ServerResponse.CommittedShort;
 import io.quorate.statemachine.wire.ServerResponse.DurableRun;
@@ -10,6 +11,7 @@ import io.quorate.statemachine.wire.ServerResponse.RejectedRun;
 import io.quorate.statemachine.wire.ServerResponse.ResultRun;
 import io.quorate.statemachine.wire.ServerResponse.Welcome;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
@@ -41,6 +43,7 @@ import java.util.UUID;
  * location       u64 id, text self (empty for none), [16 life,] text leader (empty for none), u64 epoch, u64 LSN applied, u16 peers, then text id,
  *                text address, u8 role each
  * multi-master   as location (protocol 2)
+ * generation     u64 generation of the metadata, u64 of the shard, then a location or multi-master frame (protocol 4)
  * pong           u64 id
  * </pre>
  */
@@ -55,6 +58,7 @@ public final class ResponseCodec {
     private static final int LOCATION = 8;
     private static final int PONG = 9;
     private static final int MULTI_MASTER = 10;
+    private static final int GENERATION = 11;
 
     private static final Role[] ROLES = {Role.VOTER, Role.WITNESS, Role.OBSERVER};
 
@@ -118,6 +122,9 @@ public final class ResponseCodec {
     }
 
     private static void encodeLocation(Location location, FrameWriter out) {
+        location.floor().ifPresent(floor -> out.u8(GENERATION)
+                .i64(floor.era().value())
+                .i64(floor.generation().value()));
         out.u8(location.ordering() == Ordering.TOTAL ? LOCATION : MULTI_MASTER).i64(location.id());
         out.text(location.self().map(PeerId::toString).orElse(""));
         location.life().ifPresent(out::uuid);
@@ -173,6 +180,8 @@ public final class ResponseCodec {
                 return decodeLocation(in, Ordering.TOTAL);
             case MULTI_MASTER:
                 return decodeLocation(in, Ordering.PER_ORIGIN);
+            case GENERATION:
+                return decodeGeneration(in);
             case PONG:
                 return new Pong(in.i64());
             case WELCOME:
@@ -209,6 +218,16 @@ public final class ResponseCodec {
             values.add(in.bytes());
         }
         return new ResultRun(firstId, applied, values);
+    }
+
+    private static Location decodeGeneration(FrameReader in) {
+        GenerationFloor floor = new GenerationFloor(new Generation(in.i64()), new Generation(in.i64()));
+        int type = in.u8();
+        if (type != LOCATION && type != MULTI_MASTER) {
+            throw new CorruptFormatException("a generation is followed by a response of type " + type);
+        }
+        return decodeLocation(in, type == LOCATION ? Ordering.TOTAL : Ordering.PER_ORIGIN)
+                .withFloor(floor);
     }
 
     private static Location decodeLocation(FrameReader in, Ordering ordering) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.wire;
 
+import io.quorate.statemachine.authority.GenerationFloor;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -106,6 +107,7 @@ public sealed interface ServerResponse {
      * @param applied LSN applied there
      * @param peers members of the shard that it knows of; if it does not serve the shard, peers that may
      * @param ordering {@code PER_ORIGIN} if it serves a multi-master shard, which has no leader
+     * @param floor the generation that it serves, or else the lowest that may serve; empty before protocol 4
      */
     record Location(
             long id,
@@ -115,8 +117,22 @@ public sealed interface ServerResponse {
             long epoch,
             Lsn applied,
             List<Peer> peers,
-            Ordering ordering)
+            Ordering ordering,
+            Optional<GenerationFloor> floor)
             implements ServerResponse {
+
+        /** An answer that names no generation. */
+        public Location(
+                long id,
+                Optional<PeerId> self,
+                Optional<UUID> life,
+                Optional<PeerId> leader,
+                long epoch,
+                Lsn applied,
+                List<Peer> peers,
+                Ordering ordering) {
+            this(id, self, life, leader, epoch, applied, peers, ordering, Optional.empty());
+        }
         /** An answer about a shard that has a leader, or from a node that does not serve the shard. */
         public Location(
                 long id,
@@ -140,6 +156,10 @@ public sealed interface ServerResponse {
             Objects.requireNonNull(leader, "leader");
             Objects.requireNonNull(applied, "applied");
             peers = List.copyOf(peers);
+        }
+
+        public Location withFloor(GenerationFloor known) {
+            return new Location(id, self, life, leader, epoch, applied, peers, ordering, Optional.of(known));
         }
 
         /** True if the answering peer says that it leads itself. */

@@ -18,6 +18,10 @@ class PlantedFailoverBugsTest {
     private static final PatchedTestRun RECOVERY =
             new PatchedTestRun("tests", "io.quorate.tests.node.SoleSurvivorTest");
 
+    private static final PatchedTestRun SLEEPER = new PatchedTestRun("tests", "io.quorate.tests.node.SleepingNodeTest");
+    private static final PatchedTestRun FACTS =
+            new PatchedTestRun("state-machine", "io.quorate.statemachine.shard.address.FactExchangeTest");
+
     @TempDir
     private Path directory;
 
@@ -58,10 +62,27 @@ class PlantedFailoverBugsTest {
     }
 
     @Test
-    void aSurvivorThatGreetsALostNodeIsCaught() throws Exception {
-        Patch bug = inNode("shard.lifecycle.SoleProcess", "refuseLost(recovery.lost(),", "refuseLost(Set.of(),");
-        assertThat(RECOVERY.failureOf("aLostNodeCannotStartAgainEvenWithoutTheSurvivor", bug, directory))
-                .contains("the start beside the survivor");
+    void aLostNodeThatIgnoresTheFactsIsCaught() throws Exception {
+        Patch bug = inNode("shard.lifecycle.SoleProcess", "authority.facts().lost().contains(config.self())", "false");
+
+        assertThat(SLEEPER.failureOf("shardsServeWithoutTheMetadataUntilTheirNodeIsDeclaredLost", bug, directory))
+                .contains("the start of a lost node");
+    }
+
+    @Test
+    void aReplicaThatIgnoresItsSuccessorIsCaught() throws Exception {
+        Patch bug = inNode("authority.Ruling", "2 * former > replica.voters().size()", "false");
+
+        assertThat(SLEEPER.failureOf("anImageServesNeitherMovedNorRecreatedShards", bug, directory))
+                .contains("writes through the old seed");
+    }
+
+    @Test
+    void aNodeThatIgnoresItsOwnPauseIsCaught() throws Exception {
+        Patch bug = inNode("shard.address.FactExchange", "survey(contacts);", "");
+
+        assertThat(FACTS.failureOf("aNodeAsksTheOthersBeforeItServesAndAgainAfterAPause", bug, directory))
+                .contains("after the pause");
     }
 
     @Test

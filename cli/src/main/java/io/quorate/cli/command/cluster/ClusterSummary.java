@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.admin.ShardCondition;
+import io.quorate.statemachine.cluster.rpc.NewestGenerations;
 import io.quorate.statemachine.node.ClusterLook;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
@@ -185,8 +186,10 @@ record ClusterSummary(
             } else if (its.isTextual() && up.add(name)) {
                 known.add(name);
                 for (JsonNode replica : node.path("shards")) {
-                    replicas.computeIfAbsent(replica.path("shard").asText(), shard -> new ArrayList<>())
-                            .add(replica);
+                    if (!replica.path(NewestGenerations.SUPERSEDED).asBoolean()) {
+                        replicas.computeIfAbsent(replica.path("shard").asText(), shard -> new ArrayList<>())
+                                .add(replica);
+                    }
                 }
             }
         }
@@ -243,6 +246,13 @@ record ClusterSummary(
             }
             problems.addAll(astray);
             SetAsideReplica.finding(SetAsideReplica.in(look.nodes())).ifPresent(problems::add);
+            problems.addAll(NewestGenerations.problemsIn(look.nodes()));
+            replicas.forEach((shard, all) -> RivalReplicas.among(
+                            shard,
+                            all,
+                            records.getOrDefault(shard, MissingNode.getInstance())
+                                    .path("descriptor"))
+                    .ifPresent(problems::add));
             UnnoticedMoves.in(look.nodes()).ifPresent(problems::add);
             Map<String, List<String>> reasons = new TreeMap<>();
             for (ShardCondition shard : shards) {

@@ -7,6 +7,7 @@ import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.rpc.NewestGenerations;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterLook;
 import io.quorate.topology.ShardId;
@@ -132,6 +133,9 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private static String role(JsonNode shard) {
+        if (shard.path(NewestGenerations.SUPERSEDED).asBoolean()) {
+            return "stale";
+        }
         if (shard.path("leads").asBoolean()) {
             return "leader";
         }

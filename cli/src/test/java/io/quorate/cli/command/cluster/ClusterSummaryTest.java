@@ -88,6 +88,19 @@ class ClusterSummaryTest {
     }
 
     @Test
+    void aSecondSideUnderOneNameIsNotHealthy() {
+        for (int generation : List.of(1, 2)) {
+            ClusterSummary summary = of(
+                    registered(1, 2),
+                    shards(record("orders", "ACTIVE", 2)),
+                    up(1, replica("orders", 1, 1).<ObjectNode>set("peers", peers(1))),
+                    up(2, replica("orders", 2, 2).put("generation", generation).<ObjectNode>set("peers", peers(2))));
+
+            assertThat(summary.text()).contains("degraded", "orders is served by two sides, n1 (generation 1) and n2");
+        }
+    }
+
+    @Test
     void whereAllAnswerAndAreWellItIsHealthy() {
         ClusterSummary summary = of(
                 registered(1, 2, 3),

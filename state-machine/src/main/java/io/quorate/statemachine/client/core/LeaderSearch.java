@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client.core;
 
+import io.quorate.statemachine.authority.GenerationFloor;
 import io.quorate.statemachine.wire.LeaderHint;
 import io.quorate.statemachine.wire.ServerResponse.Location;
 import io.quorate.topology.Peer;
@@ -13,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
@@ -29,6 +31,7 @@ final class LeaderSearch {
         UNKNOWN,
         SERVES,
         SERVES_NOT,
+        SUPERSEDED,
         WRONG_CLUSTER,
         DENIED,
         UNREACHABLE
@@ -70,6 +73,16 @@ final class LeaderSearch {
     private boolean multiMaster;
 
     private final ReplicaPick pick = new ReplicaPick();
+
+    /** The highest floor that any node has named. No replica below it is used again. */
+    private GenerationFloor floor = GenerationFloor.NONE;
+
+    /** When a replica first named its generation. */
+    private OptionalLong firstAnswerNanos = OptionalLong.empty();
+
+    /** Whether an answer was passed over because other seeds had not answered yet. */
+    private boolean passedOver;
+
     private boolean closed;
     private boolean asking;
     private long askAtNanos;
@@ -152,6 +165,10 @@ final class LeaderSearch {
 
     /** Addresses to ask now. */
     List<String> due(long now) {
+        if (passedOver && !awaitsSeeds(now)) {
+            passedOver = false;
+            askAtNanos = now;
+        }
         if (!asking || askAtNanos - now > 0) {
             return List.of();
         }
@@ -177,6 +194,9 @@ final class LeaderSearch {
         Node node = node(address);
         node.asked = false;
         node.standing = location.self().isPresent() ? Standing.SERVES : Standing.SERVES_NOT;
+        if (location.floor().isPresent() && !isUsable(address, location, now)) {
+            return false;
+        }
         boolean known = learn(location);
         if (asking && !known) {
             // Somebody new to ask: at once.
@@ -202,6 +222,40 @@ final class LeaderSearch {
         multiMaster = false;
         asking = false;
         return changed;
+    }
+
+    /** Takes note of an answer's generation. Returns false if its replica is superseded, or a seed may still say so. */
+    private boolean isUsable(String address, Location location, long now) {
+        GenerationFloor named = location.floor().orElseThrow();
+        GenerationFloor before = floor;
+        floor = floor.max(named);
+        if (!floor.generation().equals(before.generation())) {
+            peers = List.of();
+            peersEpoch = -1;
+            pick.restart();
+            leader.ifPresent(old -> forgetLeader(old, now));
+        }
+        if (location.self().isEmpty()) {
+            forgetLeader(address, now);
+            return true;
+        }
+        if (!floor.admits(named)) {
+            node(address).standing = Standing.SUPERSEDED;
+            node(address).message = "node " + address + " serves generation " + named.generation()
+                    + " of the shard, which was removed or superseded";
+            pick.withdrawn(address);
+            forgetLeader(address, now);
+            return false;
+        }
+        firstAnswerNanos = OptionalLong.of(firstAnswerNanos.orElse(now));
+        boolean early = awaitsSeeds(now);
+        passedOver |= early;
+        return !early;
+    }
+
+    private boolean awaitsSeeds(long now) {
+        return now - firstAnswerNanos.orElse(now) < SeedPoll.GENERATION_GRACE_NANOS
+                && seeds.stream().anyMatch(seed -> node(seed).standing == Standing.UNKNOWN);
     }
 
     /** Chooses a replica of a multi-master shard, if the answers so far allow it; true if it is another than before. */
@@ -311,6 +365,7 @@ final class LeaderSearch {
         }
         List<String> unreachable = nodes.values().stream()
                 .filter(node -> node.standing == Standing.UNREACHABLE
+                        || node.standing == Standing.SUPERSEDED
                         || node.standing == Standing.WRONG_CLUSTER
                         || node.standing == Standing.DENIED)
                 .filter(node -> !node.message.isEmpty())

@@ -185,6 +185,7 @@ final class ReaderCore {
         }
         if (refused.reason() == RejectReason.NOT_LEADER
                 || refused.reason() == RejectReason.UNAVAILABLE
+                || refused.reason() == RejectReason.UNKNOWN_SHARD
                 || search.isMultiMaster() && refused.reason() != RejectReason.QUEUE_FULL) {
             search.notLeader(event.address(), event.hint(), now);
         }

@@ -23,6 +23,9 @@ public final class SeedPoll {
     /** How long after the first answer a seed that no node knows may still object. */
     public static final long GRACE_NANOS = 500_000_000;
 
+    /** How long after the first answer about a shard the other seeds are waited for, since they may know a newer generation. */
+    public static final long GENERATION_GRACE_NANOS = 250_000_000;
+
     private final List<String> seeds;
     private final Map<String, ClusterId> answers = new HashMap<>();
     private final Set<String> abstained = new HashSet<>();

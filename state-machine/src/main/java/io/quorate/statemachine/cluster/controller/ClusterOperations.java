@@ -2,6 +2,7 @@ package io.quorate.statemachine.cluster.controller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
@@ -33,10 +34,12 @@ public final class ClusterOperations {
     private final ClusterId cluster;
     private final MetadataShard metadata;
     private final NodeRegistry nodes;
+    private final ClusterFacts facts;
     private final ApplicationCatalog applications;
 
     /** @param applications what this node offers; the others of its cluster are taken to offer the same */
-    public ClusterOperations(MetadataShard metadata, ApplicationCatalog applications) {
+    public ClusterOperations(MetadataShard metadata, ApplicationCatalog applications, ClusterFacts facts) {
+        this.facts = facts;
         this.applications = applications;
         this.cluster = metadata.cluster();
         this.metadata = metadata;
@@ -79,8 +82,8 @@ public final class ClusterOperations {
             return repeated(known.get(), application, standby, consensus);
         }
         RouteOperations.checkNameFree(metadata, shard, known);
-        Generation generation =
-                known.map(record -> record.descriptor().generation().next()).orElse(Generation.FIRST);
+        Generation generation = facts.nextGeneration(
+                shard, known.map(record -> record.descriptor().generation()), metadata.generation());
         ShardDescriptor descriptor = DescriptorJson.parse(() -> new ShardDescriptor(
                 cluster, shard, generation, application, applyVersion, standby, members(shard, arguments), consensus));
         ShardRecord empty = new ShardRecord(descriptor, ShardRecord.State.CREATING, Set.of());

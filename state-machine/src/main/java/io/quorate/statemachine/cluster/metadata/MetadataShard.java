@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -120,6 +121,11 @@ public final class MetadataShard {
         Map<String, ObjectNode> found = new TreeMap<>();
         scan(prefix, entry -> found.put(entry.key().utf8(), parse(entry.value())));
         return found;
+    }
+
+    /** Visits the documents whose key begins with the prefix, each with the LSN of its last change. */
+    void visit(String prefix, BiConsumer<ObjectNode, Long> each) {
+        scan(prefix, entry -> each.accept(parse(entry.value()), entry.version()));
     }
 
     /** When one of them was changed last, as an LSN; 0 if there are none. */

@@ -2,6 +2,7 @@ package io.quorate.statemachine.cluster.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.client.core.SeedPoll;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.concurrent.DaemonThreads;
@@ -70,6 +71,7 @@ public final class ClusterCalls implements AutoCloseable {
 
     private final AdminClient client;
     private final AdminBinding binding = new AdminBinding();
+    private final NewestGenerations newest = new NewestGenerations();
     private final List<String> seeds;
     private final Duration patience;
     /** Until when somebody must have answered. */
@@ -167,8 +169,16 @@ public final class ClusterCalls implements AutoCloseable {
     /** To the walk, a node of another cluster is one that does not answer. */
     private NodeWalk walk(ObjectNode wanted) {
         Map<String, CompletableFuture<JsonNode>> asked = binding.poll(seeds, seed -> askStatus(seed, wanted));
+        // The first seed to answer may be the one that has missed a newer generation.
+        CompletableFuture.allOf(asked.entrySet().stream()
+                        .map(seed -> seed.getValue()
+                                .thenAccept(status -> newest.note(binding.checked(seed.getKey(), status))))
+                        .toArray(CompletableFuture<?>[]::new))
+                .exceptionally(silent -> null)
+                .completeOnTimeout(null, SeedPoll.GENERATION_GRACE_NANOS, TimeUnit.NANOSECONDS)
+                .join();
         return new NodeWalk(address -> (asked.containsKey(address) ? asked.get(address) : askStatus(address, wanted))
-                .thenApply(status -> binding.checked(address, status)));
+                .thenApply(status -> newest.note(binding.checked(address, status))));
     }
 
     private CompletableFuture<JsonNode> askStatus(String address, ObjectNode wanted) {
@@ -249,8 +259,8 @@ public final class ClusterCalls implements AutoCloseable {
         return Optional.empty();
     }
 
-    private static BiFunction<String, JsonNode, Optional<JsonNode>> leaderOf(ShardId shard) {
-        return (address, status) -> replica(status, shard)
+    private BiFunction<String, JsonNode, Optional<JsonNode>> leaderOf(ShardId shard) {
+        return (address, status) -> newest.replica(status, shard)
                 .filter(ClusterCalls::knowsMembers)
                 .map(replica -> replica.<ObjectNode>deepCopy().put("address", address));
     }
@@ -415,7 +425,7 @@ public final class ClusterCalls implements AutoCloseable {
     /** Descriptor of a shard with its present members: by the first member that answers, else by the metadata. */
     public JsonNode descriptor(ShardId shard) {
         NodeWalk walk = walk(shard);
-        Optional<JsonNode> replica = walk.find(starts(), (address, status) -> replica(status, shard));
+        Optional<JsonNode> replica = walk.find(starts(), (address, status) -> newest.replica(status, shard));
         if (replica.isEmpty()) {
             requireCluster(walk);
             return record(walk, shard).path("descriptor");

@@ -82,6 +82,7 @@ public final class NodeOperations implements AdminHandler {
     private final LocalNode node;
     private final AccessControl access;
     private final OperationRoles roles;
+    private final AuthorityOperations authority;
     private final OpenFailures unopened = new OpenFailures(System::nanoTime);
     private final ApplicationCatalog applications;
     private final Map<String, Function<JsonNode, JsonNode>> reads = new ConcurrentHashMap<>();
@@ -97,9 +98,10 @@ public final class NodeOperations implements AdminHandler {
         this.node = node;
         this.access = access;
         this.roles = new OperationRoles(node);
+        this.authority = new AuthorityOperations(node);
         this.applications = applications;
         reads.put("hello", arguments -> hello());
-        reads.put("status", this::status);
+        reads.put("status", arguments -> authority.describe(arguments, status(arguments)));
         reads.put("digest", this::digest);
         reads.put("query", this::query);
         reads.put("versions.survey", arguments -> VersionOperations.survey(shard(arguments)));
@@ -184,6 +186,10 @@ public final class NodeOperations implements AdminHandler {
         return () -> table.remove(operation);
     }
 
+    public AuthorityOperations authority() {
+        return authority;
+    }
+
     OperationRoles roles() {
         return roles;
     }
@@ -227,8 +233,8 @@ public final class NodeOperations implements AdminHandler {
             if (change != null && operator) { // A writer only confirms slots, and could flood the log with that.
                 access.audit(caller, operation + " " + audited(arguments));
             }
-            return CompletableFuture.completedFuture(
-                    Bytes.utf8(run.apply(arguments).toString()));
+            return CompletableFuture.completedFuture(Bytes.utf8(
+                    authority.around(operation, () -> run.apply(arguments)).toString()));
         } catch (JsonProcessingException e) {
             return CompletableFuture.failedFuture(new AdminException("INVALID", "arguments are no JSON", e));
         } catch (PermissionDeniedException e) {
@@ -331,7 +337,10 @@ public final class NodeOperations implements AdminHandler {
     }
 
     private ClusterOperations cluster() {
-        return new ClusterOperations(new MetadataShard(metadata()), applications);
+        return new ClusterOperations(
+                new MetadataShard(metadata()),
+                applications,
+                shards().authority().facts());
     }
 
     private NodeRegistry nodes() {

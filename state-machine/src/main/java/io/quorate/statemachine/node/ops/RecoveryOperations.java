@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -155,6 +156,7 @@ public final class RecoveryOperations implements NodeModule {
             }
         }
         replicas.file().write(lost, wanted.write().toString());
+        node.shards().authority().learn(ClusterFacts.ofLost(lost));
         latestRun = Optional.of(arguments.path("run").asText());
     }
 

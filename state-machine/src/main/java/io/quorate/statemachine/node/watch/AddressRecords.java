@@ -34,6 +34,7 @@ public final class AddressRecords {
 
     private long checkedRevision = -1;
     private long checkedLsn = -1;
+    private long introducedLsn = -1;
     private long polls;
     private boolean led;
 
@@ -59,6 +60,12 @@ public final class AddressRecords {
         AddressBook book = host.addresses();
         long revision = book.revision();
         long lsn = metadata.appliedLsn();
+        if (lsn != introducedLsn) {
+            host.addressExchange()
+                    .ifPresent(exchange ->
+                            introduce(metadata.list(NodeRecord.PREFIX).values(), exchange));
+            introducedLsn = lsn;
+        }
         if (revision == checkedRevision && (lsn == checkedLsn || ++polls % POLLS_PER_CHECK != 0)) {
             return;
         }

@@ -1,11 +1,14 @@
 package io.quorate.statemachine.node.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -40,6 +43,7 @@ public final class StandingWatch {
     private final String run;
     private final Optional<TlsFiles> tls;
     private final LongSupplier nanoTime;
+    private boolean knowsRemoval;
     /** Since it hears of no leader, or has asked; empty while it does hear of one. */
     private Optional<Long> nextQuestion = Optional.empty();
 
@@ -53,7 +57,19 @@ public final class StandingWatch {
     }
 
     /** Why this node must not serve; empty if it may, or nobody need be asked now, or nobody knows. */
-    public Optional<String> look(ClusterId cluster, Collection<HostedShard> shards) {
+    public Optional<String> look(ClusterId cluster, ShardHost host) {
+        ClusterFacts facts = host.authority().facts();
+        if (!facts.removed().contains(self) || facts.lost().contains(self)) {
+            return askIfAlone(cluster, host.all());
+        }
+        // The first poll passes, so that the command that removed a running node can tell it so itself.
+        boolean due = knowsRemoval && host.authority().isSettled();
+        knowsRemoval = true;
+        return due ? Optional.of(NodeRecord.textOfRemoved(self)) : Optional.empty();
+    }
+
+    /** Finds a copy, and a removal by nodes whose release spreads no facts. */
+    private Optional<String> askIfAlone(ClusterId cluster, Collection<HostedShard> shards) {
         if (shards.isEmpty() || shards.stream().anyMatch(shard -> hearsOfALeader(shard.status()))) {
             nextQuestion = Optional.empty();
             return Optional.empty();

@@ -24,6 +24,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +77,12 @@ public final class AddressExchange implements AutoCloseable {
         void refuse(String why);
 
         boolean isRefused();
+
+        /** Runs every second on the exchange's thread, with the last addresses of the removed nodes. */
+        default void tick(List<String> former) {}
+
+        /** Runs in each round on the exchange's thread, with the addresses of all other known nodes. */
+        default void round(Set<String> contacts) {}
     }
 
     private final PeerId self;
@@ -91,6 +98,8 @@ public final class AddressExchange implements AutoCloseable {
     /** The claims whose peers are being asked for at their old addresses. */
     private final Set<AddressClaim> checking = new HashSet<>();
 
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private volatile boolean started;
     private volatile AddressClaim own;
     private Map<PeerId, String> registered = Map.of();
     private long storedRevision = -1;
@@ -154,12 +163,14 @@ public final class AddressExchange implements AutoCloseable {
 
     /** Begins to call the other nodes, once this one listens. */
     public void start() {
+        started = true;
         execute(this::exchange);
         PeriodicWork.start(
                 thread,
                 "[" + self + "] the exchange of addresses",
                 () -> {
                     schedule.tick();
+                    owner.tick(formerContacts());
                     exchange();
                 },
                 1,
@@ -182,7 +193,27 @@ public final class AddressExchange implements AutoCloseable {
         return recorded;
     }
 
-    private Set<String> contacts() {
+    /** Has a round begin soon, unless the exchange has not started. */
+    public void wake() {
+        if (started && woken.compareAndSet(false, true)) {
+            execute(() -> {
+                woken.set(false);
+                exchange();
+            });
+        }
+    }
+
+    private List<String> formerContacts() {
+        return book.tableOf(own).others().stream()
+                .filter(AddressClaim::isRemoved)
+                .map(AddressClaim::address)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the addresses of all other known nodes. Other threads may call it only between {@link #open} and {@link #start}. */
+    public Set<String> contacts() {
         Set<String> addresses = new TreeSet<>(settings.seeds());
         addresses.add(own.address());
         addresses.addAll(registered.values());
@@ -198,8 +229,10 @@ public final class AddressExchange implements AutoCloseable {
         if (owner.isRefused()) {
             return;
         }
+        Set<String> contacts = contacts();
+        owner.round(contacts);
         store();
-        for (String address : schedule.due(contacts(), book.revision())) {
+        for (String address : schedule.due(contacts, book.revision())) {
             call(address, book.tableOf(own).encode(), CALL_TIMEOUT)
                     .whenComplete((table, failure) -> execute(() -> {
                         schedule.ended(

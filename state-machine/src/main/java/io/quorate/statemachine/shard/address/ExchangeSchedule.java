@@ -22,7 +22,16 @@ final class ExchangeSchedule {
     }
 
     private final Map<String, Contact> contacts = new HashMap<>();
+    private final int maxBackoffTicks;
     private long now;
+
+    ExchangeSchedule() {
+        this(MAX_BACKOFF_TICKS);
+    }
+
+    ExchangeSchedule(int maxBackoffTicks) {
+        this.maxBackoffTicks = maxBackoffTicks;
+    }
 
     void tick() {
         now++;
@@ -48,6 +57,6 @@ final class ExchangeSchedule {
         Contact contact = contacts.get(address);
         contact.calling = false;
         contact.dueAt = now + (confirmed ? REFRESH_TICKS : contact.backoff);
-        contact.backoff = confirmed ? 1 : Math.min(2 * contact.backoff, MAX_BACKOFF_TICKS);
+        contact.backoff = confirmed ? 1 : Math.min(2 * contact.backoff, maxBackoffTicks);
     }
 }

@@ -69,6 +69,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final PreloadTable preloads;
     private final ShardLives lives;
     private final SoleProcess alone;
+    private final NodeAuthority authority;
     private volatile Optional<PortEngine> port = Optional.empty();
     private volatile boolean stopping;
 
@@ -94,8 +95,9 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 preloads,
                 new LastCopies(settings, directory, recovery, this::contacts),
                 this::serve);
+        this.authority = new NodeAuthority(this);
         this.alone = new SoleProcess(
-                settings, recovery, lives, peers, addresses, transport.forEngine(AddressExchange.PROTOCOL));
+                settings, recovery, lives, peers, addresses, transport.forEngine(AddressExchange.PROTOCOL), authority);
     }
 
     /**
@@ -162,6 +164,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 settings.chunks(),
                 settings.wallClock(),
                 settings.limits(),
+                authority::gateOf,
                 lives::wantReopened);
     }
 
@@ -185,13 +188,16 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         alone.checkNotRefused();
         engines.check(descriptor);
         lives.found(descriptor, firstState);
+        authority.opened(descriptor);
     }
 
     /** Begins to serve an existing shard, empty and without a vote until its leader adds this node; may be repeated. */
     public void join(ShardDescriptor descriptor, Optional<String> firstState) throws IOException {
         alone.checkNotRefused();
         engines.check(descriptor);
+        authority.setAsideIfRival(descriptor.shard());
         lives.join(descriptor, firstState);
+        authority.opened(descriptor);
     }
 
     /** Lets {@link #preloads} take what is shipped to a shard that is not bootstrapped yet; may be repeated. */
@@ -219,6 +225,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     /** Deletes this and earlier generations of a shard, and notes that even if it was never served; may be repeated. */
     public void remove(ShardDescriptor descriptor) throws IOException {
+        authority.setAsideIfRival(descriptor.shard());
         lives.remove(descriptor);
     }
 
@@ -295,6 +302,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
             return;
         }
         tickedAtNanos = now;
+        authority.exchange().noteAwake();
         disk.look();
         for (ServedReplicas.Served hosted : lives.served().all()) {
             hosted.shard().tick(now);
@@ -383,6 +391,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return alone.exchange();
     }
 
+    /** Returns what decides whether the replicas here may serve. */
+    public NodeAuthority authority() {
+        return authority;
+    }
+
     NodeExecutors executors() {
         return executors;
     }
@@ -391,6 +404,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     @Override
     public void close() throws IOException {
         stopping = true;
+        authority.close();
         lives.served().replicas().forEach(HostedShard::close);
         ClosingGroups.awaitAnswers(
                 lives.served().all().stream().map(ServedReplicas.Served::shard).toList());

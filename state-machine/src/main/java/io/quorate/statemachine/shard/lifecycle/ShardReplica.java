@@ -8,6 +8,7 @@ import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
 import io.quorate.statemachine.shard.NodeContext;
+import io.quorate.statemachine.shard.ServingGate;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.address.RecordedMembership;
 import io.quorate.statemachine.shard.apply.AppliedState;
@@ -30,6 +31,7 @@ import io.quorate.statemachine.shard.write.VersionAgreement;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
@@ -75,6 +77,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     private final LogTailer tailer;
     private final LogShipping shipping;
     private final StandstillWatch standstill;
+    private final ServingGate gate;
 
     ShardReplica(ReplicaDriver driver, ConsensusGroup group, CommittedLog committed, NodeContext shared) {
         this.state = driver.state();
@@ -114,6 +117,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
                 new ReplicaFencing(metrics, appends, system, reads, primary));
         this.standstill = new StandstillWatch(context, this::parked, this::healed);
         this.agreement = new VersionAgreement(context);
+        this.gate = shared.gates().apply(this);
     }
 
     ConsensusGroup group() {
@@ -132,7 +136,9 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
-        appends.appendAll(records, concern, timeout, listener);
+        if (!gate.rejects(records, listener)) {
+            appends.appendAll(records, concern, timeout, listener);
+        }
     }
 
     @Override
@@ -165,12 +171,17 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public CompletableFuture<Lsn> readBarrier(ReadConsistency consistency, Duration timeout) {
-        return reads.readBarrier(consistency, timeout);
+        return gate.read(() -> reads.readBarrier(consistency, timeout));
     }
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
-        return reads.query(query, consistency, timeout);
+        // The gate's facts come from such reads of the metadata.
+        boolean exempt = consistency instanceof ReadConsistency.Eventual
+                && descriptor.shard().equals(ShardId.METADATA);
+        return exempt
+                ? reads.query(query, consistency, timeout)
+                : gate.read(() -> reads.query(query, consistency, timeout));
     }
 
     /** As {@link ShardReads#confirmedIndex}. */

@@ -42,6 +42,7 @@ final class SoleProcess implements AddressExchange.Owner {
     private final GrpcPeerCalls peers;
     private final IdentityWatch identity;
     private final AddressBook addresses;
+    private final NodeAuthority authority;
     private final Optional<AddressExchange> exchange;
     /** Why this process takes part in nothing, if so. */
     private volatile Optional<String> refusal = Optional.empty();
@@ -52,7 +53,9 @@ final class SoleProcess implements AddressExchange.Owner {
             ShardLives lives,
             GrpcPeerCalls peers,
             AddressBook addresses,
-            PeerTransport transport) {
+            PeerTransport transport,
+            NodeAuthority authority) {
+        this.authority = authority;
         this.config = config;
         this.recovery = recovery;
         this.lives = lives;
@@ -77,10 +80,15 @@ final class SoleProcess implements AddressExchange.Owner {
         long now = config.wallClock().millis();
         CompletableFuture<Optional<String>> objection =
                 exchange.isPresent() ? exchange.get().open(now) : CompletableFuture.completedFuture(Optional.empty());
+        CompletableFuture<Void> informed = exchange.isPresent()
+                ? authority.open(exchange.get().contacts())
+                : CompletableFuture.completedFuture(null);
         try {
             Optional<String> refused = recovery.lost().contains(config.self())
                     ? Optional.of(identity.declaredLost())
-                    : identity.checkAlone(GREETING).or(objection::join);
+                    : identity.checkAlone(GREETING)
+                            .or(objection::join)
+                            .or(() -> informed.thenApply(asked -> lostByFacts()).join());
             if (refused.isPresent()) {
                 rememberIfLost(refused.get());
                 setAsideIfLost();
@@ -119,6 +127,23 @@ final class SoleProcess implements AddressExchange.Owner {
         String greeting = "[" + config.self() + "] the greeting of the members of its shards";
         PeriodicWork.start(scheduler, greeting, this::greet, GREET_SECONDS, TimeUnit.SECONDS);
         exchange.ifPresent(AddressExchange::start);
+    }
+
+    private Optional<String> lostByFacts() {
+        return authority.facts().lost().contains(config.self())
+                ? Optional.of(identity.declaredLost())
+                : Optional.empty();
+    }
+
+    @Override
+    public void tick(List<String> former) {
+        authority.exchange().tick(former);
+    }
+
+    @Override
+    public void round(Set<String> contacts) {
+        authority.round(contacts);
+        lostByFacts().ifPresent(this::refuse);
     }
 
     private void greet() {

@@ -10,6 +10,7 @@ import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.ServingGate;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.health.ShardMetrics;
@@ -54,6 +55,7 @@ public final class MultiMasterReplica implements HostedShard {
     private final CheckpointSchedule schedule;
     private final ShardMetrics metrics;
     private final QueryRunner queries;
+    private final ServingGate gate;
     private volatile boolean closed;
 
     /** The engine opens and closes the group and the store. */
@@ -75,6 +77,7 @@ public final class MultiMasterReplica implements HostedShard {
                 query -> new QueryResult(applied(), group.query(query)),
                 node.executors().queries(),
                 NodeExecutors.queriesOfAShard());
+        this.gate = node.gates().apply(this);
     }
 
     public MultiMasterGroup group() {
@@ -111,6 +114,9 @@ public final class MultiMasterReplica implements HostedShard {
 
     @Override
     public void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
+        if (gate.rejects(records, listener)) {
+            return;
+        }
         List<Bytes> commands = new ArrayList<>(records.size());
         int[] positions = new int[records.size()];
         MultiMasterGroup.Outcomes counted = (position, outcome) -> {
@@ -194,7 +200,7 @@ public final class MultiMasterReplica implements HostedShard {
         }
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<QueryResult> answer = new CompletableFuture<>();
-        group.awaitSession(query, timeout).whenComplete((covered, failure) -> {
+        gate.read(() -> group.awaitSession(query, timeout)).whenComplete((covered, failure) -> {
             if (failure == null) {
                 queries.ask(query, deadline, answer);
             } else {

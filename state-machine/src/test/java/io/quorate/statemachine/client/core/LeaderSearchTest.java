@@ -2,7 +2,10 @@ package io.quorate.statemachine.client.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.authority.GenerationFloor;
+import io.quorate.statemachine.wire.ResponseCodec;
 import io.quorate.statemachine.wire.ServerResponse.Location;
+import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Lsn;
 import java.util.ArrayList;
@@ -55,6 +58,41 @@ class LeaderSearchTest {
         assertThat(search.trouble())
                 .contains("no leader was found", "127.0.0.1:2: refused")
                 .doesNotContain("TLS");
+    }
+
+    /** Returns a leader's answer as it arrives over the wire. */
+    private static Location leads(long generation, long epoch) {
+        Location answer = new Location(
+                        1,
+                        NOBODY_LEADS.self(),
+                        Optional.of(new UUID(0, generation)),
+                        NOBODY_LEADS.self(),
+                        epoch,
+                        Lsn.ZERO,
+                        List.of())
+                .withFloor(new GenerationFloor(Generation.FIRST, new Generation(generation)));
+        return (Location)
+                ResponseCodec.decode(ResponseCodec.encode(List.of(answer)).joined())
+                        .get(0);
+    }
+
+    @Example
+    void theNewestGenerationIsPreferredAndNeverLeft() {
+        LeaderSearch search = new LeaderSearch(List.of("old:1", "new:1"), new Backoff(MILLI, MILLI), new Random(1));
+        search.want(0);
+        search.due(0);
+        search.located("old:1", leads(1, 9), 0);
+        assertThat(search.leader()).as("while a seed may know better").isEmpty();
+        long later = SeedPoll.GENERATION_GRACE_NANOS;
+        search.located("old:1", leads(1, 9), later);
+        assertThat(search.leader()).contains("old:1");
+        search.located("new:1", leads(2, 1), later);
+        assertThat(search.leader()).contains("new:1");
+
+        search.lost("new:1", "down", later);
+        search.located("old:1", leads(1, 9), later);
+        assertThat(search.leader()).as("after the newer leader is lost").isEmpty();
+        assertThat(search.trouble()).contains("old:1 serves generation 1");
     }
 
     private static List<Long> askedAtMillis(long seed, long untilMillis) {

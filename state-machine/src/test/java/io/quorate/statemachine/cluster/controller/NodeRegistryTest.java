@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
@@ -127,7 +128,8 @@ class NodeRegistryTest {
     @Test
     void theStateThatAShardIsFoundedOnIsChosenOnce() {
         ObjectNode wanted = ShardCreation.arguments(new ShardId("s1"), "kv", true, List.of(GUEST.node()), 1);
-        JsonNode reserved = new ClusterOperations(metadata, ApplicationCatalog.of(List.of(KvApplication::new)))
+        JsonNode reserved = new ClusterOperations(
+                        metadata, ApplicationCatalog.of(List.of(KvApplication::new)), ClusterFacts.NONE)
                 .createShard(wanted.put("preloaded", true));
         ObjectNode choice = (ObjectNode) reserved.path("descriptor");
 

@@ -1,0 +1,66 @@
+package io.quorate.statemachine.cluster.metadata;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.authority.ClusterFacts;
+import io.quorate.statemachine.authority.ShardFact;
+import io.quorate.topology.Generation;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ReplicaRoster;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads {@link ClusterFacts} from any replica of the metadata. One that lags gives old facts, which change nothing when merged. Blocking. */
+public final class MetadataFacts {
+
+    private MetadataFacts() {}
+
+    /**
+     * Returns no facts from recovered metadata until it has been repaired, which ends with its own record.
+     *
+     * @param known its removals of nodes and shards are kept where recovered metadata knows nothing of those
+     */
+    public static ClusterFacts read(MetadataShard metadata, ClusterFacts known) {
+        Optional<Generation> recorded = metadata.get(ShardRecord.key(MetadataShard.ID.value()))
+                .map(own -> ShardRecord.read(own).descriptor().generation());
+        if (!recorded.equals(Optional.of(metadata.generation()))) {
+            return ClusterFacts.NONE;
+        }
+        // A node leaves its shards before the cluster, and a record keeps its founders until it has a roster.
+        // Reading in this order keeps both true while the metadata changes.
+        Set<PeerId> removed = new HashSet<>(known.removed());
+        for (ObjectNode document : metadata.list(NodeRecord.PREFIX).values()) {
+            NodeRecord node = NodeRecord.read(document);
+            removed.remove(node.peer());
+            removed.addAll(node.removed());
+        }
+        Map<ShardRecord, Long> records = new HashMap<>();
+        metadata.visit(ShardRecord.PREFIX, (document, lsn) -> records.put(ShardRecord.read(document), lsn));
+        Map<String, ObjectNode> rosters = metadata.list(RosterJson.PREFIX);
+        Map<ShardId, ShardFact> shards = new HashMap<>(known.shards());
+        shards.values().removeIf(fact -> fact.stage() != ShardFact.Stage.REMOVED);
+        records.forEach((record, lsn) -> shards.put(record.descriptor().shard(), factOf(record, lsn, rosters)));
+        return ClusterFacts.decided(metadata.generation(), shards, removed);
+    }
+
+    private static ShardFact factOf(ShardRecord record, long lsn, Map<String, ObjectNode> rosters) {
+        ShardDescriptor shard = record.descriptor();
+        boolean gossip = shard.consensus().isMultiMaster();
+        ReplicaRoster roster = gossip && rosters.containsKey(RosterJson.key(shard))
+                ? RosterJson.read(rosters.get(RosterJson.key(shard)))
+                : ReplicaRoster.founding(shard.peers());
+        Map<PeerId, Long> joined = new HashMap<>();
+        roster.joined().forEach((peer, version) -> joined.put(peer.id(), version));
+        ShardFact.Stage stage =
+                switch (record.state()) {
+                    case CREATING, ACTIVE -> ShardFact.Stage.ACTIVE;
+                    case REMOVING -> ShardFact.Stage.REMOVING;
+                    case REMOVED -> ShardFact.Stage.REMOVED;
+                };
+        return ShardFact.of(shard.generation(), stage, gossip ? roster.version() : lsn, joined);
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorate.statemachine.node;
+
+import io.quorate.statemachine.authority.GenerationFloor;
+import io.quorate.statemachine.authority.Ruling;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.ShardLocator;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Leads clients away from superseded replicas, and to the members that the node's facts name. */
+record InformedLocator(ShardHost host) implements ShardLocator {
+
+    @Override
+    public List<Peer> peersOf(ShardId shard) {
+        return Stream.concat(
+                        host.authority().membersOf(shard).peers().stream(),
+                        ShardLocator.neighbours(host).peersOf(shard).stream())
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public Optional<GenerationFloor> floorOf(ShardId shard) {
+        return Optional.of(host.authority().facts().floorOf(shard));
+    }
+
+    @Override
+    public boolean isSuperseded(HostedShard replica) {
+        return host.authority().rule(replica) != Ruling.SERVE;
+    }
+}

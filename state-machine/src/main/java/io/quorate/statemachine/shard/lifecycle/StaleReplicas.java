@@ -1,0 +1,143 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.authority.ClusterFacts;
+import io.quorate.statemachine.authority.Ruling;
+import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ReplicaRoster;
+import io.quorate.wal.log.MembershipException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes the replicas that must never serve again off this node, in the background, and keeps their writes. Thread-safe. */
+final class StaleReplicas {
+    private static final Logger log = LoggerFactory.getLogger(StaleReplicas.class);
+    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Rounds between two checks while the facts stay the same; a ruling also depends on the replica. */
+    private static final int ROUNDS_PER_CHECK = 3;
+
+    private final ShardHost host;
+    private final NodeAuthority authority;
+    private final Set<HostedShard> leaving = ConcurrentHashMap.newKeySet();
+    private final Map<HostedShard, String> failures = new ConcurrentHashMap<>();
+
+    /** Only the caller of {@link #check} uses this and the next field. */
+    private ClusterFacts checked = ClusterFacts.NONE;
+
+    private long rounds;
+
+    /** Guarded by this. */
+    private boolean closed;
+
+    StaleReplicas(ShardHost host, NodeAuthority authority) {
+        this.host = host;
+        this.authority = authority;
+    }
+
+    static boolean mustGo(Ruling ruling) {
+        return ruling == Ruling.SET_ASIDE || ruling == Ruling.HAND_OVER;
+    }
+
+    /** Begins what is due, and repeats what has failed. */
+    void check() {
+        if (checked == authority.facts() && ++rounds % ROUNDS_PER_CHECK != 0) {
+            return;
+        }
+        checked = authority.facts();
+        failures.keySet().removeIf(replica -> !isServed(replica));
+        Executor background = host.executors().background();
+        for (HostedShard replica : host.all()) {
+            Ruling ruling = authority.rule(replica);
+            if (mustGo(ruling) && leaving.add(replica)) {
+                CompletableFuture.completedFuture(replica)
+                        .thenComposeAsync(
+                                stale -> ruling == Ruling.HAND_OVER
+                                        ? handOver((MultiMasterReplica) stale)
+                                        : CompletableFuture.completedFuture(false),
+                                background)
+                        .thenAcceptAsync(handedOver -> end(replica, ruling, handedOver), background)
+                        .whenComplete((done, failure) -> {
+                            if (failure != null) {
+                                failed(replica, Completions.cause(failure));
+                            }
+                            leaving.remove(replica);
+                        });
+            }
+        }
+    }
+
+    /** Completes with true once a member has all the replica's writes, and with false if none will ever take them. */
+    private CompletableFuture<Boolean> handOver(MultiMasterReplica replica) {
+        ReplicaRoster members = authority.membersOf(replica.descriptor().shard());
+        if (members.joined().size()
+                < authority
+                        .facts()
+                        .of(replica.descriptor().shard())
+                        .map(fact -> fact.current().size())
+                        .orElse(1)) {
+            return CompletableFuture.failedFuture(new IOException("the address of a member is not known yet"));
+        }
+        return replica.group()
+                .retire(members, HAND_OVER_TIMEOUT)
+                .thenApply(done -> true)
+                .exceptionallyCompose(failure -> Completions.cause(failure) instanceof MembershipException refusal
+                                && refusal.fate() == MembershipException.Fate.REFUSED
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private synchronized void end(HostedShard replica, Ruling ruling, boolean handedOver) {
+        ShardDescriptor shard = replica.descriptor();
+        // The lock keeps the node from being added again between the check and the deletion.
+        synchronized (host.lives()) {
+            if (closed || !isServed(replica) || authority.rule(replica) != ruling) {
+                return;
+            }
+            try {
+                if (handedOver) {
+                    host.lives().remove(shard);
+                } else {
+                    host.setAside(
+                            shard, ruling.describe(shard, host.settings().self().node()));
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e.getMessage(), e);
+            }
+        }
+    }
+
+    private boolean isServed(HostedShard replica) {
+        return host.find(replica.descriptor().shard()).equals(Optional.of(replica));
+    }
+
+    private void failed(HostedShard replica, Throwable cause) {
+        String why = String.valueOf(cause.getMessage());
+        if (isServed(replica) && !why.equals(failures.put(replica, why))) {
+            log.warn(
+                    "[{}/{}] no longer serves, but cannot be taken off this node yet: {}",
+                    host.settings().self(),
+                    replica.descriptor().shard(),
+                    why);
+        }
+    }
+
+    Optional<String> failureOf(HostedShard replica) {
+        return Optional.ofNullable(failures.get(replica));
+    }
+
+    synchronized void close() {
+        closed = true;
+    }
+}
