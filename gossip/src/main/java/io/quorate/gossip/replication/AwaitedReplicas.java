@@ -1,6 +1,5 @@
 package io.quorate.gossip.replication;
 
-import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
@@ -14,7 +13,7 @@ import java.util.TreeMap;
  * while it joins.
  */
 public final class AwaitedReplicas {
-    private static final long GRACE_MILLIS = ReplicaRoster.GRACE.toMillis();
+    private static final long GRACE_MILLIS = Origin.GRACE.toMillis();
 
     /** All that each returned replica has. */
     private final Map<Origin, VersionVector> offers = new TreeMap<>();

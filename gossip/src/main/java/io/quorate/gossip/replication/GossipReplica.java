@@ -191,10 +191,10 @@ public final class GossipReplica {
         }
     }
 
-    /** Returns whether {@link #beginWriting} would now need no new origin. */
+    /** Returns whether {@link #beginWriting} would gain nothing by waiting for the peers. */
     public boolean isOriginSettled() {
         writer.check(peers.values(), log.applied(), replicas.version());
-        return writer.isChosen() || writer.isConfirmed();
+        return writer.isChosen() || writer.isConfirmed() || peers.isEmpty();
     }
 
     /** Fixes the {@link #writer} until the next start. Call it before the first write is prepared. */

@@ -34,10 +34,12 @@ final class OwnOrigin {
     /**
      * Checks whether the replica has all that it may have forgotten. If the set has changed meanwhile, a removed replica may hold some of
      * that. The writes of other origins count too, because a counter's share must not continue from before a collected deletion.
+     * A sole replica is never confirmed, because it may have forgotten that others were added.
      */
     void check(Collection<PeerView> peers, VersionVector applied, long version) {
         if (chosen.isEmpty()) {
-            confirmed |= version == versionAtStart
+            confirmed |= !peers.isEmpty()
+                    && version == versionAtStart
                     && peers.stream()
                             .allMatch(peer -> peer.version == version
                                     && peer.earliest.filter(applied::covers).isPresent());

@@ -107,6 +107,8 @@ final class RosterChanges {
         progress.accept("completing the replacement of " + old + " in shard " + shard.shard());
         if (!newcomer.id().node().equals(old)) {
             leaving.or(() -> condition.expected().on(old)).ifPresent(expecting(seen.with(newcomer))::remove);
+        } else {
+            leaving.ifPresent(gone -> progress.accept(gone.id() + " is gone; " + ReplicaRoster.OUTSTANDING_WRITES));
         }
         return seen.without(old).with(newcomer);
     }

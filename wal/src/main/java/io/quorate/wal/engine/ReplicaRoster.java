@@ -3,7 +3,7 @@ package io.quorate.wal.engine;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
-import java.time.Duration;
+import io.quorate.wal.merge.Origin;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,12 +18,10 @@ import java.util.stream.Collectors;
  * @param joined each replica with the version that added it
  */
 public record ReplicaRoster(long version, Map<Peer, Long> joined) {
-    /** How long the members take the writes of a replica that was removed while it was away. */
-    public static final Duration GRACE = Duration.ofDays(7);
 
     /** What an operator must know about a replica that is removed while it is away. */
     public static final String OUTSTANDING_WRITES =
-            "writes that no other replica has are lost unless it returns with its disk: within " + GRACE.toDays()
+            "writes that no other replica has are lost unless it returns with its disk: within " + Origin.GRACE.toDays()
                     + " days they are merged, and later they are set aside for 'quorate salvage'";
 
     public ReplicaRoster {

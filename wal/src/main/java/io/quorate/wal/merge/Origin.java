@@ -5,6 +5,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
+import java.time.Duration;
 import java.util.Objects;
 
 /**
@@ -16,6 +17,9 @@ import java.util.Objects;
  *     that may have forgotten writes uses a random number above all versions instead
  */
 public record Origin(PeerId peer, long joined) implements Comparable<Origin> {
+    /** How long the members take the writes of a replica that was removed while it was away. */
+    public static final Duration GRACE = Duration.ofDays(7);
+
     public Origin {
         Objects.requireNonNull(peer, "peer");
         if (joined < 0) {

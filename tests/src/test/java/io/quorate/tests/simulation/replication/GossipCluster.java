@@ -226,7 +226,7 @@ final class GossipCluster {
 
     /** Moves all clocks past the time for which removed replicas are awaited. */
     void endGrace() {
-        epochMillis += 2 * ReplicaRoster.GRACE.toMillis();
+        epochMillis += 2 * Origin.GRACE.toMillis();
         graceEnded = true;
     }
 

@@ -217,6 +217,22 @@ class GossipScenariosTest {
     }
 
     @Test
+    void anImageFromWhenAReplicaWasTheOnlyOneUsesNoNumberTwice() {
+        GossipCluster growing = new GossipCluster(simulator, 1, cluster.settings, "lww");
+        GossipNode first = growing.members().get(0);
+        GossipNode.Image image = first.image();
+        growing.add();
+        write(first, new MergeCommand.Put(X, X));
+        first.restore(image);
+        growing.network.isolate(first.host);
+        simulator.runFor(1_000);
+        write(first, new MergeCommand.Put(Y, Y));
+
+        growing.healAndCheck();
+        assertThat(first.state.liveRows()).containsOnlyKeys(X, Y);
+    }
+
+    @Test
     void restartsAmongRunningPeersAddNoOrigin() {
         for (int i = 0; i < 3; i++) {
             a.crash();
