@@ -313,3 +313,15 @@ tests:
           - {labels: '{alertname="QuorateScrubFoundDamage", shard="at-once"}', value: 1}
           - {labels: '{alertname="QuorateStripesDegraded", shard="s"}', value: 1}
       - {expr: *firing, eval_time: 380m, exp_samples: []}
+
+  - name: a difference between replicas is reported at once
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: quorate_replicas_differing, values: 0x9 1x10}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - expr: *firing
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="QuorateReplicasDiffer"}', value: 1}

@@ -111,6 +111,13 @@ groups:
             Restart or replace the nodes that `quorate status` names. `quorate failover status` shows whether the cluster will
             replace them.
 
+      - alert: QuorateReplicasDiffer
+        expr: quorate_replicas_differing > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} replica(s) on {{ $labels.instance }} differ from their peers."
+          description: "Run `quorate verify` and `quorate salvage list`. A replica that was set aside may hold acknowledged writes."
+
       - alert: QuorateReplicaUnhealthy
         expr: quorate_shard_healthy == 0
         for: 2m

@@ -22,10 +22,12 @@ import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.topology.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,6 +112,8 @@ public final class QuorateServer implements AutoCloseable {
 
     private void registerMetrics(ServerBuilder settings) {
         DiskMetrics.register(metrics, settings.node.dataDirectory(), settings.node.diskReserveBytes());
+        Path data = settings.node.dataDirectory();
+        metrics.registerGauge("quorate_replicas_differing", () -> ReplicaComparisons.differing(data));
         settings.node.tls().ifPresent(files -> CertificateMetrics.register(metrics, files));
         new MembershipMetrics(metrics, () -> node.flatMap(QuorateNode::membership)).register();
     }

@@ -13,6 +13,7 @@ import io.quorate.cli.command.cluster.ShardsCommand;
 import io.quorate.cli.command.cluster.SnapshotCommand;
 import io.quorate.cli.command.cluster.StatusCommand;
 import io.quorate.cli.command.cluster.TopologyCommand;
+import io.quorate.cli.command.cluster.VerifyCommand;
 import io.quorate.cli.command.data.AppCommand;
 import io.quorate.cli.command.data.ConflictsCommand;
 import io.quorate.cli.command.data.CrdtCommand;
@@ -60,6 +61,7 @@ final class QuorateCommand extends CommandGroup {
             NodeCommand.class,
             InitCommand.class,
             StatusCommand.class,
+            VerifyCommand.class,
             NodesCommand.class,
             MembersCommand.class,
             ShardsCommand.class,

@@ -11,7 +11,7 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.health.TransferBackoff;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -90,7 +90,7 @@ final class NodeSampler {
     private ReplicaVitals vitals(HostedShard replica) {
         ShardDescriptor shard = replica.descriptor();
         LogStatus status = replica.status();
-        Optional<String> problem = status.health().filter(text -> !TransferBackoff.isTransferProblem(text));
+        Optional<String> problem = status.health().filter(text -> !ReplicaHealth.isWarning(text));
         return new ReplicaVitals(
                 shard.shard(),
                 shard.generation(),

@@ -187,6 +187,21 @@ final class GossipGroup implements MultiMasterGroup {
     @Override
     public Fingerprint digest() {
         try (ReplicaStore.Snapshot snapshot = parts.store().snapshot()) {
+            return fingerprint(snapshot);
+        }
+    }
+
+    @Override
+    public Fingerprint digest(ReplicaStore.View snapshot) {
+        if (KeyQueries.awaitsRepair(StoredKeys.keysOf(snapshot))) {
+            throw new ReadUnavailableException(
+                    RejectReason.UNAVAILABLE, "it waits for the repair of late writes, which needs all replicas");
+        }
+        return fingerprint(snapshot);
+    }
+
+    private static Fingerprint fingerprint(ReplicaStore.View snapshot) {
+        try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             long[] keys = {0};
             KeyQueries.visitLive(StoredKeys.keysOf(snapshot), (key, value) -> {

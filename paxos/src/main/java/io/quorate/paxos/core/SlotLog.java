@@ -39,8 +39,8 @@ final class SlotLog {
                 .filter(prefix -> prefix.index() <= recovered.checkpointIndex())
                 .ifPresent(this::rebase);
         restore(recovered.votes());
-        // The application has applied the slots that its checkpoint covers, so their votes are for the chosen values.
-        while (committed < Math.min(last, recovered.checkpointIndex())
+        // The application has applied these slots, so their votes are for the chosen values.
+        while (committed < Math.min(last, Math.max(recovered.checkpointIndex(), recovered.applied()))
                 && !vote(committed + 1).isDamaged()) {
             commit(committed + 1);
         }

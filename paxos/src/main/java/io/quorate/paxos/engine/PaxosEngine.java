@@ -254,9 +254,11 @@ final class PaxosEngine implements ConsensusEngine {
                 PaxosGroup group = groups.get(item.group());
                 ReplicaRunner runner = group == null ? null : group.running().orElse(null);
                 if (runner != null && hasRoomFor(item.message())) {
-                    int weight = PacketCodec.weight(item.message());
-                    unreadBytes.addAndGet(weight);
-                    runner.receive(packet.from(), item.message(), () -> unreadBytes.addAndGet(-weight));
+                    group.screen(packet.from(), item.message()).ifPresent(allowed -> {
+                        int weight = PacketCodec.weight(allowed);
+                        unreadBytes.addAndGet(weight);
+                        runner.receive(packet.from(), allowed, () -> unreadBytes.addAndGet(-weight));
+                    });
                 }
             }
         }

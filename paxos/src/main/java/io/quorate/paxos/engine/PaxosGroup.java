@@ -3,6 +3,7 @@ package io.quorate.paxos.engine;
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Entry;
 import io.quorate.paxos.core.MemberSet;
+import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.PaxosSettings;
 import io.quorate.paxos.core.Prefix;
 import io.quorate.paxos.core.Recovered;
@@ -13,6 +14,7 @@ import io.quorate.paxos.storage.AcceptorLogException;
 import io.quorate.paxos.storage.GroupRecords;
 import io.quorate.paxos.wire.ValueCodec;
 import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.codec.Encoder;
@@ -20,6 +22,7 @@ import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.ConsensusEngine.Start;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.LogGuard;
 import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.engine.Proposal;
 import io.quorate.wal.engine.StateCheckpoint;
@@ -91,7 +94,8 @@ final class PaxosGroup implements ConsensusGroup {
             recovered = recover(firstState(start, checkpoint));
         }
         long index = checkpoint.map(StateCheckpoint::index).orElse(-1L);
-        startUnlessClosed(new Recovered(recovered.state(), recovered.votes(), index));
+        startUnlessClosed(new Recovered(
+                recovered.state(), recovered.votes(), index, attached.guard().appliedBefore()));
         passElectable();
     }
 
@@ -143,6 +147,17 @@ final class PaxosGroup implements ConsensusGroup {
             });
         }
         return closed;
+    }
+
+    /** Returns a message as the replica may see it: without support for a candidate to which the {@link LogGuard} objects. */
+    Optional<Message> screen(PeerId from, Message message) {
+        LogGuard guard = listener.guard();
+        if (message instanceof Message.Standing standing && standing.supports() && !guard.mayElect(engine.self())) {
+            return Optional.of(new Message.Standing(standing.promised(), standing.committed(), false));
+        }
+        boolean refused = message instanceof Message.Prepare && !guard.mayElect(from)
+                || message instanceof Message.Promise && !guard.mayElect(engine.self());
+        return refused ? Optional.empty() : Optional.of(message);
     }
 
     Optional<ReplicaRunner> running() {

@@ -1,6 +1,6 @@
 package io.quorate.server.health;
 
-import io.quorate.statemachine.shard.health.TransferBackoff;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.LogStatus;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ public record ShardHealth(String shard, LogStatus status, boolean healthy, boole
         if (lag > maxLag) {
             problems.add(lag + " entries behind: applied " + status.appliedIndex() + " of " + status.committedIndex());
         }
-        boolean ready = problems.stream().allMatch(TransferBackoff::isTransferProblem);
+        boolean ready = problems.stream().allMatch(ReplicaHealth::isWarning);
         return new ShardHealth(shard, status, status.health().isEmpty(), ready, problems);
     }
 

@@ -18,6 +18,8 @@ final class MetricHelp {
             Map.entry("quorate_batcher_queued_records", "Records that wait on the leader."),
             Map.entry("quorate_checkpoint_age_seconds", "Since the last checkpoint, or since the shard was opened."),
             Map.entry("quorate_checkpoint_seconds", "Making a checkpoint durable."),
+            Map.entry(
+                    "quorate_replicas_differing", "Replicas on this node that were found to differ from their peers."),
             Map.entry("quorate_disk_size_bytes", "Size of the data directory's file system."),
             Map.entry(
                     "quorate_disk_free_bytes",

@@ -15,6 +15,7 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.LogFork;
+import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.node.ops.ArchiveChecks;
 import io.quorate.statemachine.node.ops.ForkOperations;
@@ -22,6 +23,7 @@ import io.quorate.statemachine.node.ops.MembersOperations;
 import io.quorate.statemachine.node.ops.OutcomeOperations;
 import io.quorate.statemachine.node.ops.SlotOperations;
 import io.quorate.statemachine.node.ops.TailOperations;
+import io.quorate.statemachine.node.ops.VerifyOperations;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -544,6 +546,21 @@ public final class ClusterAdmin implements AutoCloseable {
     /** State digests of every member with data that can be reached, by node. */
     public Map<String, JsonNode> digests(ShardId shard) {
         return new EachReplica(calls, shard, patience).ask("digest", Role::holdsData);
+    }
+
+    /**
+     * Compares the states of a shard's replicas at one position, while the shard serves. A replica that differs from the majority is stopped
+     * and set aside. The call lasts as long as the replicas need to read their states, whatever the timeout.
+     *
+     * @throws AdminException {@code UNKNOWN_SHARD} if the cluster has no such shard; a replica that fails is reported in the result
+     */
+    public ShardVerification verify(ShardId shard) {
+        return VerifyOperations.ask(calls, find(shard), progress);
+    }
+
+    /** Does the same for all shards, including the metadata shard, one after the other. */
+    public List<ShardVerification> verify() {
+        return VerifyOperations.askAll(calls, progress);
     }
 
     /** Asks the replica on one node, whoever leads, once it has applied an LSN. */

@@ -9,6 +9,7 @@ import io.quorate.statemachine.raft.sync.RaftSync;
 import io.quorate.statemachine.raft.sync.RequiredSettings;
 import io.quorate.statemachine.raft.sync.SyncFailedException;
 import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.ChainListener;
 import io.quorate.statemachine.shard.apply.GroupEvents;
 import io.quorate.statemachine.shard.apply.KeptLog;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
@@ -93,6 +94,11 @@ class RatisStateMachineAdapter extends BaseStateMachine {
         }
         getLifeCycle().transition(LifeCycle.State.RUNNING);
         LogCacheEviction.openLog(server.getDivision(groupId));
+        if (state.chainListener() != ChainListener.NONE) {
+            long logEnd = server.getDivision(groupId).getRaftLog().getNextIndex() - 1;
+            state.chainListener().logOpened(Math.max(logEnd, state.position().index()));
+            durability.guardBy(driver.guard());
+        }
     }
 
     @Override

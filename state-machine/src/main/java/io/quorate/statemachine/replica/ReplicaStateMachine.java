@@ -60,6 +60,7 @@ public final class ReplicaStateMachine {
     private Position position;
     private Lsn lastSkipped;
     private StoredOutcomes entryOutcomes;
+    private Optional<StoredChain> chain = Optional.empty();
 
     /** Continues from the position of the store, for a log that begins with {@link LogVersions#FIRST}. */
     public ReplicaStateMachine(StateStore store, Application application, SessionLimits limits) {
@@ -94,6 +95,7 @@ public final class ReplicaStateMachine {
         position = store.position();
         lastSkipped = StoredSkips.last(store);
         entryOutcomes = new StoredOutcomes(store);
+        chain = chain.map(earlier -> new StoredChain(beginning.group(), store));
         system = StoredSystem.load(store, application, beginning);
         // while a state is being copied its rows may be there in part
         sessions = system.followed().isCopying() ? new WriterSessions(limits) : StoredSessions.load(store, limits);
@@ -109,6 +111,16 @@ public final class ReplicaStateMachine {
                 BatchTransaction.exclusive(store.view(Keyspace.USER), batch, Keyspace.USER, () -> system.versions()
                         .current()
                         .applyVersion());
+    }
+
+    /** Keeps checksums of the log in the state. Must be called before the first batch, and only if the indices are an engine's. */
+    public void keepChain() {
+        chain = Optional.of(new StoredChain(beginning.group(), store));
+    }
+
+    /** Returns the checksums up to the last entry applied. */
+    public LogChain chain() {
+        return chain.map(kept -> kept.through(position.index())).orElse(LogChain.EMPTY);
     }
 
     /** What an application can apply in this build. */
@@ -214,6 +226,7 @@ public final class ReplicaStateMachine {
         List<AppendOutcome> outcomes = sequencer.apply(next.entries(), next.term(), this::applyEntry, this::placed);
         position = new Position(sequencer.applied(), next.term(), next.index(), sequencer.clusterTimeMillis());
         gathered.add(next);
+        chain.ifPresent(kept -> kept.add(next.term(), next.index(), next.entries()));
         return outcomes;
     }
 
@@ -222,6 +235,10 @@ public final class ReplicaStateMachine {
         commit();
         StateCopy.Taken taken = StateCopy.take(entries.records(), system.followed(), store, batch);
         StoredFollowing.drain(system.followed(), batch);
+        chain.ifPresent(kept -> {
+            kept.add(term, index, entries);
+            kept.rewrite(index, batch);
+        });
         store.write(batch, new Position(taken.lsn, term, index, taken.clusterTimeMillis));
         load();
         journal.committed(List.of(), position.lsn(), system.need());
@@ -310,6 +327,7 @@ public final class ReplicaStateMachine {
         StoredSessions.drain(sessions, batch);
         StoredSystem.drain(system, batch);
         entryOutcomes.drain(position.lsn(), system.slots().need(), batch);
+        chain.ifPresent(kept -> kept.drain(position.index(), batch));
         store.write(batch, position);
         journal.committed(List.copyOf(journaled), position.lsn(), system.need());
         begin();

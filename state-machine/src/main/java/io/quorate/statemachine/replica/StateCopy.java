@@ -116,10 +116,13 @@ public final class StateCopy {
         return keyspace == Keyspace.SYSTEM && key.equals(StoredFollowing.KEY);
     }
 
-    /** What makes sense only where it is: readers' slots, the outcomes that are recorded for them, and striped objects. */
+    /** What makes sense only where it is: readers' slots, the outcomes that are recorded for them, striped objects and log checksums. */
     private static boolean isOfGroup(Keyspace keyspace, Bytes key) {
         return keyspace == Keyspace.SYSTEM
-                && (key.equals(StoredSlots.KEY) || StoredOutcomes.isKey(key) || StoredObjects.isKey(key));
+                && (key.equals(StoredSlots.KEY)
+                        || StoredOutcomes.isKey(key)
+                        || StoredObjects.isKey(key)
+                        || StoredChain.isKey(key));
     }
 
     /** Takes the parts of a state, one after the other; false ends it. */

@@ -89,4 +89,9 @@ public interface GroupListener extends Closeable {
     /** Closes the state. The engine has failed all open proposals, and makes no further call. */
     @Override
     void close() throws IOException;
+
+    /** Returns what the engine consults before it votes or overwrites entries. It is valid after {@link #restore}. */
+    default LogGuard guard() {
+        return LogGuard.NONE;
+    }
 }

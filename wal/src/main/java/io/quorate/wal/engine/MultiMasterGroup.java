@@ -74,6 +74,9 @@ public interface MultiMasterGroup {
     /** Reads the whole state. */
     Fingerprint digest();
 
+    /** Reads a snapshot of this replica's store. Snapshots with equal positions have equal fingerprints on all replicas. */
+    Fingerprint digest(ReplicaStore.View snapshot);
+
     /** Writes a checkpoint, then deletes the part of the logs that it covers and that all replicas have. */
     void checkpoint() throws IOException;
 

@@ -3,7 +3,7 @@ package io.quorate.statemachine.cluster.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.health.TransferBackoff;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.quorum.VoterSets;
@@ -56,7 +56,7 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
     /** Who has a problem does not count: whether it still logs is not known, and it may not come back by itself. */
     private static Optional<String> trouble(JsonNode replica, long behind) {
         JsonNode problem = replica.path("problem");
-        if (problem.isTextual() && !TransferBackoff.isTransferProblem(problem.asText())) {
+        if (problem.isTextual() && !ReplicaHealth.isWarning(problem.asText())) {
             return Optional.of("has a problem (" + problem.asText() + ")");
         }
         if (behind > LogStatus.MAX_LAG_ENTRIES) {

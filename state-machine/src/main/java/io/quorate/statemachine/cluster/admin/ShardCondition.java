@@ -4,7 +4,7 @@ import static io.quorate.wal.log.LogStatus.MAX_LAG_ENTRIES;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.shard.health.TransferBackoff;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -63,9 +63,7 @@ public record ShardCondition(
             Optional<JsonNode> replica = Optional.ofNullable(byPeer.get(id));
             boolean nodeAnswers = answering.contains(nodeOf(id));
             Optional<String> problem = problem(replica, nodeAnswers);
-            boolean works = problem.isEmpty()
-                    || problem.get().equals(UNLED)
-                    || TransferBackoff.isTransferProblem(problem.get());
+            boolean works = problem.isEmpty() || problem.get().equals(UNLED) || ReplicaHealth.isWarning(problem.get());
             Optional<String> behind = works ? replica.flatMap(ShardCondition::behind) : Optional.empty();
             if (nodeAnswers && (led || !works)) {
                 problem.or(() -> behind).ifPresent(text -> problems.add(shard + " on " + nodeOf(id) + ": " + text));

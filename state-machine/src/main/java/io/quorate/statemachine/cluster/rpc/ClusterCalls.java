@@ -47,6 +47,7 @@ public final class ClusterCalls implements AutoCloseable {
             AdminProtocol.ARCHIVE_CHECK,
             "status",
             "digest",
+            "verify",
             "query",
             "versions.survey",
             "log.tail",

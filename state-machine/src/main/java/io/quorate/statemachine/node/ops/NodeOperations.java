@@ -173,6 +173,7 @@ public final class NodeOperations implements AdminHandler {
                 arguments -> await("handover", replicas.handOver(arguments, timeout(arguments))));
         changes.put(AdminProtocol.ROSTER_DROP, replicas::drop);
         changes.put("checkpoint", this::checkpoint);
+        reads.put("verify", arguments -> VerifyOperations.answer(shards(), replica(arguments), arguments));
     }
 
     /** Adds a module's operation, and returns what removes it. */

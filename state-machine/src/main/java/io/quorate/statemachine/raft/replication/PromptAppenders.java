@@ -79,6 +79,7 @@ public final class PromptAppenders implements RpcType {
         private final Senders senders;
         private final CheckpointTransfers transfers;
         private final RemovalDelay removal;
+        private final ForgottenEntries forgotten = new ForgottenEntries();
         private final Witnesses witnesses;
         private final boolean fromWitness;
         private final boolean toWitness;
@@ -171,6 +172,12 @@ public final class PromptAppenders implements RpcType {
                 progress = new Thrift.Progress(matched, System.nanoTime());
             }
             return progress;
+        }
+
+        @Override
+        protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+            forgotten.refused(getFollower(), replyNextIndex);
+            return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
         }
 
         private boolean mayHold() {

@@ -9,14 +9,17 @@ import io.quorate.statemachine.raft.sync.GroupLog;
 import io.quorate.statemachine.raft.sync.GroupSync;
 import io.quorate.statemachine.raft.sync.LogDirectorySync;
 import io.quorate.statemachine.raft.sync.RaftSync;
+import io.quorate.statemachine.raft.sync.RollbackCheck;
 import io.quorate.statemachine.raft.sync.SnapshotInstallSync;
 import io.quorate.statemachine.shard.apply.ApplyLedger;
+import io.quorate.wal.engine.LogGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 
 /** All fsyncs that Ratis leaves out, of one group, for as long as it is open: see {@link io.quorate.statemachine.raft.sync}. */
@@ -65,6 +68,14 @@ public final class GroupDurability implements ApplyLedger {
             sync.unregister(groupId);
             throw e;
         }
+    }
+
+    /** Has a guard check this group's votes and truncations. Must be called after the log is open, and before the group runs. */
+    public void guardBy(LogGuard guard) throws IOException {
+        group.check(new RollbackCheck(guard, CommittedFloor.read(current).orElse(-1), index -> {
+            TermIndex entry = isClosing() ? null : division.getRaftLog().getTermIndex(index);
+            return entry == null ? -1 : entry.getTerm();
+        }));
     }
 
     public GroupSync group() {

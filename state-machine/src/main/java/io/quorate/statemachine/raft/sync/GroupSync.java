@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -48,6 +51,7 @@ public final class GroupSync {
     private final AppendGate appends = new AppendGate();
     private final Optional<PeerMemory> memory;
     private volatile Optional<GroupLog> raftLog = Optional.empty();
+    private volatile RollbackCheck rollback = RollbackCheck.NONE;
 
     /** Content of the mirror. Invariant: durable, and follows all earlier ones. Written under this. */
     private volatile VoteRecord promised = new VoteRecord(0, "");
@@ -144,6 +148,9 @@ public final class GroupSync {
         }
         if (!remembersItsLog()) {
             return Optional.of("it left this group before, has joined it again, and lacks entries that it had");
+        }
+        if (!rollback.mayElect(self.toString())) {
+            return Optional.of("it lacks entries that another member knows to be committed");
         }
         if (!appends.awaitEarlier(PATIENCE)) {
             return Optional.of("entries of an earlier leader are still on their way into its log");
@@ -322,6 +329,23 @@ public final class GroupSync {
                             + "] left this group before, has joined it again, and votes for nobody until its log is as far as"
                             + " it was: " + memory.get(),
                     null);
+        }
+    }
+
+    /** Must be called before the group answers any peer. */
+    public void check(RollbackCheck check) {
+        rollback = check;
+    }
+
+    /** @throws SyncFailedException if a request or a granted vote could destroy committed entries */
+    void checkRollback(Object message) {
+        if (message instanceof AppendEntriesRequestProto append) {
+            rollback.beforeAppend(append, promised.term());
+        } else if (message instanceof InstallSnapshotRequestProto install) {
+            rollback.beforeInstall(install, promised.term());
+        } else if (message instanceof RequestVoteReplyProto vote
+                && !rollback.mayElect(vote.getServerReply().getRequestorId().toStringUtf8())) {
+            throw new SyncFailedException("[" + groupId + "] the candidate lacks committed entries", null);
         }
     }
 

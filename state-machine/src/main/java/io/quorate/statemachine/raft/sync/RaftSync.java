@@ -124,6 +124,7 @@ public final class RaftSync {
             hear(
                     install.getServerRequest(),
                     install.getSnapshotChunk().getTermIndex().getIndex());
+            find(install.getServerRequest()).ifPresent(group -> group.checkRollback(install));
             return find(install.getServerRequest())
                     .map(group -> group.enterInstall(install.getLeaderTerm()))
                     .orElse(Passage.FREE);
@@ -143,7 +144,9 @@ public final class RaftSync {
         } else {
             return Passage.FREE;
         }
-        return find(request).map(GroupSync::enter).orElse(Passage.FREE);
+        Optional<GroupSync> group = find(request);
+        group.ifPresent(open -> open.checkRollback(message));
+        return group.map(GroupSync::enter).orElse(Passage.FREE);
     }
 
     private void hear(RaftRpcRequestProto request, long committed) {
@@ -212,6 +215,7 @@ public final class RaftSync {
             Optional<GroupSync> group = ensure(reply.getServerReply(), reply.getTerm());
             if (reply.getServerReply().getSuccess()) {
                 group.ifPresent(GroupSync::beforeGranting);
+                group.ifPresent(open -> open.checkRollback(reply));
             }
         } else if (message instanceof InstallSnapshotReplyProto reply) {
             ensure(reply.getServerReply(), reply.getTerm()).ifPresent(GroupSync::beforeInstallReply);

@@ -8,6 +8,7 @@ import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.SkippedEntryAppliedException;
 import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.replica.StoredChain;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
@@ -59,6 +60,9 @@ public final class AppliedState {
     private final Object applying = new Object();
     /** Of the store, by whoever reads from it. */
     private final SharedUse use = new SharedUse();
+
+    private final StatePins pins = new StatePins();
+    private volatile ChainListener chainListener = ChainListener.NONE;
 
     private volatile long clusterTimeMillis;
     private volatile LsnIndex lsnIndex = new LsnIndex(Position.START);
@@ -120,13 +124,28 @@ public final class AppliedState {
     /** Opens a checkpoint in a scratch directory next to it, which is how a store finds damage. Any thread may call this. */
     void verify(Path checkpoint) throws IOException {
         Path scratch = checkpoint.resolveSibling(checkpoint.getFileName() + ".trial");
-        try {
-            stores.open(scratch, Optional.of(checkpoint)).close();
+        try (StateStore trial = stores.open(scratch, Optional.of(checkpoint))) {
+            if (!chainListener.mayInstall(StoredChain.read(beginning.group(), trial))) {
+                throw new IOException("the checkpoint does not continue the log that this replica has applied");
+            }
         } catch (StateStoreException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
             DurableFiles.deleteTree(scratch);
         }
+    }
+
+    public StatePins pins() {
+        return pins;
+    }
+
+    /** Sets who follows the log's checksums, before the state is opened. */
+    public void listen(ChainListener listener) {
+        chainListener = listener;
+    }
+
+    public ChainListener chainListener() {
+        return chainListener;
     }
 
     SlotJournal journal() {
@@ -155,6 +174,8 @@ public final class AppliedState {
             store = stores.open(live, newest.map(StateCheckpoint::directory));
             replica = new ReplicaStateMachine(
                     store, application, SessionLimits.FEATURE_LEVEL_1, beginning, verdicts, journal);
+            replica.keepChain();
+            pins.opened(store);
             position = replica.position();
             journal.opened(position.lsn(), replica.slotNeed());
             lsnIndex = new LsnIndex(position);
@@ -217,6 +238,7 @@ public final class AppliedState {
             outcomes = replica.apply(term, index, batch);
             reader.skippedUpTo(replica.lastSkipped());
         }
+        chainListener.applied(replica.chain());
         clusterTimeMillis = replica.position().clusterTimeMillis();
         if (isCopy) {
             lsnIndex = new LsnIndex(replica.position());
@@ -273,6 +295,8 @@ public final class AppliedState {
     /** @param bytes of entries that the store holds since the last call, and a checkpoint does not */
     void publish(long bytes) {
         maker.applied(bytes);
+        chainListener.published(replica.chain());
+        pins.written(replica.position().index());
         clusterTimeMillis = replica.position().clusterTimeMillis();
         StateFacts next = StateFacts.of(replica);
         if (next.standing().diverged() && !facts.standing().diverged()) {
@@ -375,6 +399,7 @@ public final class AppliedState {
                     live);
         }
         journal.close();
+        chainListener.close();
         ReadUnavailableException closed = StateReader.unavailable("the replica closed");
         appliedIndex.fail(closed);
         appliedLsn.fail(closed);
@@ -383,6 +408,7 @@ public final class AppliedState {
     private void closeStore() {
         if (store != null) {
             reader.drop();
+            pins.closing();
             store.close();
             store = null;
         }

@@ -6,6 +6,7 @@ import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.store.Position;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.LogGuard;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.AppendOutcome;
@@ -79,6 +80,7 @@ public final class ReplicaDriver implements GroupListener {
         DurableFiles.createDirectories(directory);
         state.checkpoints().reload();
         open(new HaltMarker(directory, logEnd), position -> {});
+        state.chainListener().logOpened(Math.max(logEnd, state.position().index()));
         return state.checkpoints().latest();
     }
 
@@ -359,5 +361,10 @@ public final class ReplicaDriver implements GroupListener {
     public void close() {
         flush();
         state.close();
+    }
+
+    @Override
+    public LogGuard guard() {
+        return state.chainListener();
     }
 }

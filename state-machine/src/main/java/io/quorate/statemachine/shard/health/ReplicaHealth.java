@@ -13,7 +13,10 @@ import java.util.function.BooleanSupplier;
 public final class ReplicaHealth {
     private static final long LOOK_AGAIN_MILLIS = 100;
 
+    private static final String WARNING = "warning: ";
+
     private final String engine;
+    private volatile Optional<String> warning = Optional.empty();
 
     private String parked;
     /** Where it is parked, if it is so since the application failed, or that entry is held. */
@@ -173,5 +176,19 @@ public final class ReplicaHealth {
             return standstill.map(ProgressWatch.Finding::message);
         }
         return divisionClosed && !closing ? Optional.of("its Raft division is closed") : Optional.empty();
+    }
+
+    /** Sets or clears something that needs an operator, but does not keep this replica from serving. */
+    public void warn(Optional<String> text) {
+        warning = text.map(WARNING::concat);
+    }
+
+    public Optional<String> warning() {
+        return warning;
+    }
+
+    /** Returns true if a replica that reports this problem still takes part in commits. */
+    public static boolean isWarning(String problem) {
+        return problem.startsWith(WARNING) || TransferBackoff.isTransferProblem(problem);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.wal.engine.ConsensusEngine;
@@ -18,6 +19,7 @@ import java.util.UUID;
  * data directory
  *   shards/NAME.shard      what is served here ({@link ShardFile})
  *   shards/GROUP.marks     entries of it that are held or skipped ({@link io.quorate.statemachine.shard.apply.EntryMarks})
+ *   shards/GROUP.applied   the newest applied batch; GROUP.differs marks a disputed state ({@link ReplicaComparisons})
  *   raft/GROUP/            Ratis: log, vote, and sm/checkpoint.TERM_INDEX; purged/ has segments whose space is being freed
  *   engines/NAME/          the files of another engine
  *   checkpoints/GROUP/     checkpoint.EPOCH_INDEX of a shard of another engine
@@ -77,6 +79,10 @@ final class HostDirectory {
 
     FirstState firstState(UUID group) {
         return new FirstState(preloaded.resolve(group.toString()));
+    }
+
+    Path shardFiles() {
+        return shardFiles;
     }
 
     Path recovery() {
@@ -158,6 +164,7 @@ final class HostDirectory {
         firstState(group).delete();
 
         Files.deleteIfExists(marks(group));
+        ReplicaComparisons.deleteFiles(shardFiles, group);
         ShardFile removed = file.withState(ShardFile.State.REMOVED);
         write(removed);
         return removed;

@@ -10,6 +10,7 @@ import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.SkipMark;
+import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
@@ -17,6 +18,7 @@ import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.PeerRecipientCheck;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.transport.EngineTransport;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
@@ -70,6 +72,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final ShardLives lives;
     private final SoleProcess alone;
     private final NodeAuthority authority;
+    private final ReplicaComparisons comparisons;
     private volatile Optional<PortEngine> port = Optional.empty();
     private volatile boolean stopping;
 
@@ -86,6 +89,17 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.peers = new GrpcPeerCalls(settings.cluster(), PEER_TIMEOUT, settings.connect(), addresses);
         this.transport = new EngineTransport(settings.cluster(), settings.connect());
         this.disk = new DiskGuard(root, settings.diskReserveBytes());
+        this.comparisons = new ReplicaComparisons(
+                new ReplicaComparisons.Host(
+                        settings.self(),
+                        directory.shardFiles(),
+                        this,
+                        addresses,
+                        disk,
+                        executors.background(),
+                        this::setAside,
+                        new SetAsideDirectory(settings.dataDirectory())),
+                transportOf(ReplicaComparisons.PROTOCOL));
         this.preloads = new PreloadTable(settings, directory, disk);
         RecoveryFile recovery = new RecoveryFile(directory.recovery());
         this.lives = new ShardLives(
@@ -112,6 +126,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         disk.look();
         alone.check();
         PeerService service = new PeerService(settings, lives, alone, executors, raft, () -> stopping);
+        comparisons.start(lives.descriptors());
         raft.listen(List.of(
                 new PeerRecipientCheck(settings.self()).guard(GrpcPeerCalls.service(service)), transport.service()));
         lives.recover();
@@ -121,12 +136,17 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 scheduler, self + "periodic work", this::tick, settings.tick().toMillis(), TimeUnit.MILLISECONDS);
         alone.start(scheduler);
         PeriodicWork.start(
-                scheduler,
-                self + "the look whether shards move",
-                lives.served()::watchProgress,
-                WATCH_SECONDS,
-                TimeUnit.SECONDS);
+                scheduler, self + "the look whether shards move", this::watch, WATCH_SECONDS, TimeUnit.SECONDS);
         log.info("[{}] serves {} shards at {}", settings.self(), all().size(), settings.address());
+    }
+
+    private void watch() {
+        comparisons.tick();
+        lives.served().watchProgress();
+    }
+
+    public ReplicaComparisons comparisons() {
+        return comparisons;
     }
 
     private void checkNotRefused() throws IOException {
@@ -135,8 +155,10 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     private ServedReplicas.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
         UUID id = file.descriptor().groupId();
-        return new ReplicaAssembly(settings, directory, nodeContext())
+        ServedReplicas.Served served = new ReplicaAssembly(settings, directory, nodeContext())
                 .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
+        comparisons.attach(served.shard(), served.driver(), served.shard().group());
+        return served;
     }
 
     /** Serves a replica of a shard without a leader, and returns its store. */
@@ -150,7 +172,9 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 new ReplicaHealth(shard.consensus()));
         CheckpointSchedule schedule =
                 new CheckpointSchedule(settings.checkpointInterval(), settings.checkpointBytes(), System.nanoTime());
-        lives.served().attach(new MultiMasterReplica(shard, group, store, nodeContext(), schedule));
+        MultiMasterReplica replica = new MultiMasterReplica(shard, group, store, nodeContext(), schedule);
+        comparisons.attach(replica, store.pins());
+        lives.served().attach(replica);
         return store;
     }
 
@@ -412,6 +436,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
             closeEngines();
         } finally {
             lives.served().all().forEach(hosted -> hosted.shard().abandon());
+            comparisons.close();
             preloads.close();
             peers.close();
             executors.close();

@@ -337,7 +337,8 @@ final class ShardReplica implements HostedShard, GroupEvents {
                 .or(() -> context.isClosed() ? Optional.of(context.closed()) : Optional.empty())
                 .or(() -> shared.disk().isFull() ? Optional.of(shared.disk().message()) : Optional.empty())
                 .or(state.facts().standing()::problem)
-                .or(group::followerProblem);
+                .or(group::followerProblem)
+                .or(health::warning);
     }
 
     private Optional<String> miscast(List<Peer> peers) {

@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.multimaster;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.concurrent.SharedUse;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.store.Keyspace;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * The store of a multi-master replica. Its checkpoints are numbered by this replica alone, because the states of such a shard have no
@@ -45,6 +47,7 @@ public final class CheckpointedStore implements ReplicaStore {
     private final CheckpointStorage checkpoints;
 
     private final SharedUse use = new SharedUse();
+    private final StatePins pins = new StatePins();
     private final AtomicLong bytesSinceCheckpoint = new AtomicLong();
     private volatile Optional<StateStore> store = Optional.empty();
 
@@ -115,6 +118,30 @@ public final class CheckpointedStore implements ReplicaStore {
         return store.orElseThrow(CheckpointedStore::closed);
     }
 
+    public StatePins pins() {
+        return pins;
+    }
+
+    /** Returns a pinned state as the engine reads it; {@code pause} is as in {@link StatePins.Pin#scan}. */
+    public static View viewOf(StatePins.Pin pin, LongConsumer pause) {
+        return new View() {
+            @Override
+            public Optional<Bytes> get(Bytes key) {
+                return pin.get(Keyspace.USER, key);
+            }
+
+            @Override
+            public void scan(Bytes from, Optional<Bytes> to, BiPredicate<Bytes, Bytes> visitor) {
+                pin.scan(from, to, visitor, pause);
+            }
+
+            @Override
+            public Optional<Bytes> position() {
+                return pin.get(Keyspace.SYSTEM, POSITION);
+            }
+        };
+    }
+
     ReplicaHealth health() {
         return health;
     }
@@ -127,6 +154,7 @@ public final class CheckpointedStore implements ReplicaStore {
     public void restore() throws IOException {
         try {
             store = Optional.of(stores.open(live, checkpoints.reload().map(StateCheckpoint::directory)));
+            pins.opened(open());
         } catch (StateStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -227,6 +255,7 @@ public final class CheckpointedStore implements ReplicaStore {
     }
 
     private void free() {
+        pins.closing();
         Optional<StateStore> old = store;
         store = Optional.empty();
         old.ifPresent(StateStore::close);

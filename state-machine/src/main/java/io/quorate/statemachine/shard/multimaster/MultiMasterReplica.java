@@ -253,7 +253,7 @@ public final class MultiMasterReplica implements HostedShard {
                 now.receivedBytes(),
                 node.addresses().locate(now.peers()),
                 LogVersions.FIRST,
-                now.problem().or(health()::problem).or(store::diskFull));
+                now.problem().or(health()::problem).or(store::diskFull).or(health()::warning));
     }
 
     @Override

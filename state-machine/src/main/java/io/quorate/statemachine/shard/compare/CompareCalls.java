@@ -1,0 +1,68 @@
+package io.quorate.statemachine.shard.compare;
+
+import io.quorate.topology.PeerId;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.log.Bytes;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/**
+ * The calls by which nodes compare replicas. Earlier builds refuse the protocol as unknown. Thread-safe.
+ *
+ * <pre>
+ * request  u8 version 1, sender, recipient, u8 {@link Kind}, body
+ * </pre>
+ */
+record CompareCalls(PeerId self, PeerTransport transport) {
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private static final int VERSION = 1;
+
+    /** The kinds of calls, by their ordinal. All but the first begin with a group and a comparison's id, and get a {@link ScanState}. */
+    enum Kind {
+        /** A list of {@link LogReport}s, which is answered by those of the same groups. */
+        LOGS,
+        /** Pins the state; the shard's name and an index follow. */
+        PIN,
+        /** Asks for the progress. */
+        POLL,
+        /** Begins to read the pinned state; a flag says whether slowly. */
+        SCAN,
+        /** Ends the comparison, with the digests of all replicas that were read. */
+        FINISH
+    }
+
+    record Request(PeerId sender, Kind kind, Bytes body) {}
+
+    CompletableFuture<Bytes> call(PeerId peer, String address, Kind kind, Encoder body) {
+        Encoder out = new Encoder().u8(VERSION).text(self.toString()).text(peer.toString());
+        return transport.call(
+                transport.addressOf(peer, address),
+                out.u8(kind.ordinal()).bytes(body.toBytes()).toBytes(),
+                TIMEOUT);
+    }
+
+    Request read(Bytes request) {
+        return Decoder.decode("a comparison call", request, in -> {
+            if (in.u8() != VERSION) {
+                throw in.corrupt("this build knows only version " + VERSION);
+            }
+            PeerId sender = PeerId.parse(in.text());
+            String recipient = in.text();
+            int kind = in.u8();
+            if (!recipient.equals(self.toString()) || kind >= Kind.values().length) {
+                throw in.corrupt("it is of kind " + kind + " for " + recipient + ", and this is " + self);
+            }
+            return new Request(sender, Kind.values()[kind], in.bytes());
+        });
+    }
+
+    /** Returns true if a call failed because the other node's build does not compare replicas. */
+    static boolean isUnsupported(Throwable failure) {
+        Status.Code code = Status.fromThrowable(failure).getCode();
+        return code == Status.Code.NOT_FOUND || code == Status.Code.UNIMPLEMENTED;
+    }
+}

@@ -1,0 +1,136 @@
+package io.quorate.statemachine.shard.compare;
+
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.shard.apply.StatePins;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.MultiMasterGroup;
+import io.quorate.wal.io.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One opening of a replica with data, and what comparisons have found about it. Thread-safe. */
+final class ComparedReplica {
+    private static final Logger log = LoggerFactory.getLogger(ComparedReplica.class);
+
+    final HostedShard shard;
+    final UUID group;
+    final ReplicaHealth health;
+    final StatePins pins;
+    final ComparisonSchedule schedule = new ComparisonSchedule(System.nanoTime());
+
+    /** Present for a shard without a leader. */
+    final Optional<MultiMasterGroup> multiMaster;
+
+    private final ReplicaComparisons.Host host;
+
+    /** An empty file that exists while the states differ and no majority tells which is right. */
+    private final Path disputeFile;
+
+    private final AtomicBoolean settingAside = new AtomicBoolean();
+    private volatile Optional<String> stopped = Optional.empty();
+    private volatile boolean disputed;
+    private volatile Optional<String> logWarning = Optional.empty();
+
+    ComparedReplica(
+            HostedShard shard,
+            ReplicaHealth health,
+            StatePins pins,
+            Optional<MultiMasterGroup> multiMaster,
+            ReplicaComparisons.Host host) {
+        this.shard = shard;
+        this.group = shard.descriptor().groupId();
+        this.health = health;
+        this.pins = pins;
+        this.multiMaster = multiMaster;
+        this.host = host;
+        this.disputeFile = ReplicaComparisons.disputeFile(host.directory(), group);
+        this.disputed = Files.exists(disputeFile);
+
+        showWarning();
+    }
+
+    ShardId name() {
+        return shard.descriptor().shard();
+    }
+
+    boolean isServed() {
+        return host.shards().find(name()).orElse(null) == shard;
+    }
+
+    boolean isStopped() {
+        return stopped.isPresent();
+    }
+
+    boolean isDisputed() {
+        return disputed;
+    }
+
+    /** Refuses writes at once, and has the replica set aside. Does not block. */
+    void stop(String finding) {
+        if (stopped.isEmpty()) {
+            String reason =
+                    ReplicaComparisons.DIFFERS + finding + ". To rebuild it, run 'quorate peers remove " + name() + " "
+                            + host.self().node() + "' and then 'quorate peers add " + name() + " "
+                            + host.addresses().addressOf(host.self(), "HOST:PORT") + "'";
+            stopped = Optional.of(reason);
+            health.refuse(reason);
+            log.error("[{}/{}] {}", host.self(), name(), reason);
+        }
+        setAsideIfStopped();
+    }
+
+    /** Called regularly, because an attempt can fail on a full disk. */
+    void setAsideIfStopped() {
+        if (isStopped() && settingAside.compareAndSet(false, true)) {
+            host.background().execute(() -> {
+                try {
+                    if (isServed()) {
+                        host.setAside().run(shard.descriptor(), stopped.orElseThrow());
+                    }
+                } catch (IOException | RuntimeException e) {
+                    log.warn("[{}/{}] cannot be set aside yet: {}", host.self(), name(), e.toString());
+                } finally {
+                    settingAside.set(false);
+                }
+            });
+        }
+    }
+
+    void dispute(boolean now) throws IOException {
+        if (now == disputed) {
+            return;
+        }
+        disputed = now;
+        showWarning();
+        if (now) {
+            log.error("[{}/{}] {}", host.self(), name(), disputeText());
+            DurableFiles.writeAtomically(disputeFile, ByteBuffer.allocate(0));
+        } else {
+            Files.deleteIfExists(disputeFile);
+        }
+    }
+
+    void warnOfLog(Optional<String> warning) {
+        if (!warning.equals(logWarning)) {
+            warning.ifPresent(text -> log.warn("[{}/{}] {}", host.self(), name(), text));
+            logWarning = warning;
+            showWarning();
+        }
+    }
+
+    private synchronized void showWarning() {
+        health.warn(disputed ? Optional.of(disputeText()) : logWarning);
+    }
+
+    private String disputeText() {
+        return "the replicas' states differ and no majority agrees; run 'quorate verify " + name() + "'";
+    }
+}

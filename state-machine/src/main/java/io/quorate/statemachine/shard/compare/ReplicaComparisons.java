@@ -1,0 +1,281 @@
+package io.quorate.statemachine.shard.compare;
+
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.statemachine.host.ShardVerification;
+import io.quorate.statemachine.shard.address.AddressBook;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.apply.StatePins;
+import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Compares a node's replicas with their peers, and owns the threads for that. Thread-safe. */
+public final class ReplicaComparisons implements PeerTransport.Receiver, AutoCloseable {
+    /** The name of the protocol on the node's transport. */
+    public static final String PROTOCOL = "compare";
+
+    /** Begins the reason of every replica that was stopped for a difference. */
+    static final String DIFFERS = "it differs from the other replicas: ";
+
+    private static final Logger log = LoggerFactory.getLogger(ReplicaComparisons.class);
+    private static final int MAX_QUEUED = 4096;
+    private static final int VERIFY_THREADS = 2;
+    private static final int TICKS_PER_ROUND = 2;
+    private static final int TICKS_PER_SEARCH = 10;
+
+    /** Stops a replica durably, and keeps its data. */
+    public interface SetAside {
+        void run(ShardDescriptor shard, String reason) throws IOException;
+    }
+
+    /**
+     * What the comparisons need of their node.
+     *
+     * @param directory holds two small files for each group
+     */
+    public record Host(
+            PeerId self,
+            Path directory,
+            ShardDirectory shards,
+            AddressBook addresses,
+            DiskGuard disk,
+            Executor background,
+            SetAside setAside,
+            SetAsideDirectory kept) {}
+
+    /** A comparison that an operator has asked for. */
+    public record Verifying(Supplier<String> progress, CompletableFuture<ShardVerification> result) {}
+
+    private final Host host;
+    private final CompareCalls calls;
+    private final List<ExecutorService> pools = new ArrayList<>();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Executor loop;
+    private final Executor verifiers;
+    private final Executor scheduled;
+    private final LogExchange logs;
+    private final StateScans scans;
+    private final Map<UUID, ComparedReplica> replicas = new ConcurrentHashMap<>();
+    private final Map<String, Verifying> verifying = new ConcurrentHashMap<>();
+    private CompletableFuture<Void> round = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
+    private long ticks;
+
+    public ReplicaComparisons(Host host, PeerTransport transport) {
+        this.host = host;
+        this.calls = new CompareCalls(host.self(), transport);
+        this.loop = pool("compare", 1);
+        this.verifiers = pool("verify", VERIFY_THREADS);
+        this.scheduled = pool("compare-states", 1);
+        this.logs = new LogExchange(calls, loop);
+        this.scans = new StateScans(host, replicas, pool("verify-scan", VERIFY_THREADS), pool("compare-scan", 1));
+        transport.serve(this);
+    }
+
+    private Executor pool(String name, int threads) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads,
+                threads,
+                30,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MAX_QUEUED),
+                DaemonThreads.named(host.self().node() + "-" + name));
+        pool.allowCoreThreadTimeOut(true);
+        pools.add(pool);
+        return pool;
+    }
+
+    static Path disputeFile(Path directory, UUID group) {
+        return directory.resolve(group + ".differs");
+    }
+
+    private static Path markFile(Path directory, UUID group) {
+        return directory.resolve(group + ".applied");
+    }
+
+    /** Deletes the files of a replica that is being removed. */
+    public static void deleteFiles(Path directory, UUID group) throws IOException {
+        Files.deleteIfExists(disputeFile(directory, group));
+        Files.deleteIfExists(markFile(directory, group));
+    }
+
+    /** Counts the replicas in a data directory that were set aside for a difference, or whose state is disputed. */
+    public static long differing(Path dataDirectory) {
+        String[] disputed =
+                dataDirectory.resolve("shards").toFile().list((directory, name) -> name.endsWith(".differs"));
+        return (disputed == null ? 0 : disputed.length)
+                + new SetAsideDirectory(dataDirectory)
+                        .list().stream()
+                                .filter(kept -> kept.reason().startsWith(DIFFERS))
+                                .count();
+    }
+
+    private AppliedMark mark(UUID group) {
+        return new AppliedMark(markFile(host.directory(), group));
+    }
+
+    /** Learns what peers know of the stored shards. Must be called before any of them is opened. */
+    public void start(Collection<ShardDescriptor> stored) {
+        logs.askBeforeOpening(
+                stored.stream()
+                        .filter(shard -> !shard.consensus().isMultiMaster() && !shard.isWitness(host.self()))
+                        .toList(),
+                this::mark);
+    }
+
+    /** Takes charge of a replica with a leader, before its state is opened. */
+    public synchronized void attach(HostedShard shard, ReplicaDriver driver, ConsensusGroup group) {
+        if (!driver.state().isWitness()) {
+            ComparedReplica replica =
+                    new ComparedReplica(shard, driver.health(), driver.state().pins(), Optional.empty(), host);
+            ComparedLog compared = new ComparedLog(host.self(), replica, group, mark(replica.group), logs);
+            driver.state().listen(compared);
+            replicas.put(replica.group, replica);
+            logs.add(compared);
+        }
+    }
+
+    /** Takes charge of a replica without a leader, whose engine compares the logs itself. */
+    public synchronized void attach(MultiMasterReplica shard, StatePins pins) {
+        replicas.put(
+                shard.descriptor().groupId(),
+                new ComparedReplica(shard, shard.health(), pins, Optional.of(shard.group()), host));
+    }
+
+    /** Called about once a second. Does not block. */
+    public synchronized void tick() {
+        if (ticks++ % TICKS_PER_ROUND == 0 && round.isDone()) {
+            round = CompletableFuture.supplyAsync(this::beginRound, loop)
+                    .thenCompose(ended -> ended)
+                    .exceptionally(this::failed);
+        }
+        if (ticks % TICKS_PER_SEARCH == 0 && search.isDone()) {
+            search = CompletableFuture.runAsync(this::compareDueStates, scheduled)
+                    .exceptionally(this::failed);
+        }
+    }
+
+    private Void failed(Throwable failure) {
+        if (closed.getCount() > 0) {
+            log.warn("[{}] a comparison of replicas failed, and will be repeated", host.self(), failure);
+        }
+        return null;
+    }
+
+    private CompletableFuture<Void> beginRound() {
+        for (ComparedReplica replica : replicas.values()) {
+            if (replica.health.isClosing() && !replica.isServed()) {
+                forget(replica);
+            } else {
+                replica.setAsideIfStopped();
+            }
+        }
+        scans.expire();
+        return logs.round();
+    }
+
+    private synchronized void forget(ComparedReplica replica) {
+        if (replicas.remove(replica.group, replica)) {
+            logs.remove(replica.group);
+        }
+    }
+
+    private void compareDueStates() {
+        for (ComparedReplica replica : List.copyOf(replicas.values())) {
+            LogStatus status = replica.shard.status();
+            if (coordinates(replica, status)
+                    && replica.schedule.isDue(System.nanoTime(), status.appliedIndex(), replica.isDisputed())) {
+                ShardVerification found = run(new StateComparison(calls, replica, true, closed));
+                replica.schedule.finished(
+                        System.nanoTime(), status.appliedIndex(), found.result() == ShardVerification.Result.EQUAL);
+                log.debug("[{}] {}", host.self(), found);
+            }
+        }
+    }
+
+    /** The leader coordinates, or else the member with the lowest name. */
+    private boolean coordinates(ComparedReplica replica, LogStatus status) {
+        boolean first = replica.multiMaster.isPresent()
+                && status.peers().stream()
+                        .map(Peer::id)
+                        .min(Comparator.comparing(PeerId::toString))
+                        .equals(Optional.of(host.self()));
+        return (status.leads() || first) && (status.peers().size() > 1 || replica.isDisputed());
+    }
+
+    private static ShardVerification run(StateComparison comparison) {
+        try {
+            return comparison.run();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("the node is stopping");
+        }
+    }
+
+    /**
+     * Begins to compare a shard's states at full speed, or finds the comparison that was begun under this id.
+     *
+     * @return empty if this node has no working replica with data
+     */
+    public synchronized Optional<Verifying> verify(UUID group, String id) {
+        ComparedReplica replica = replicas.get(group);
+        if (!verifying.containsKey(id) && replica != null && replica.isServed() && !replica.isStopped()) {
+            StateComparison comparison = new StateComparison(calls, replica, false, closed);
+            Verifying begun = new Verifying(
+                    comparison::progress, CompletableFuture.supplyAsync(() -> run(comparison), verifiers));
+            verifying.put(id, begun);
+            begun.result.whenCompleteAsync(
+                    (result, failure) -> verifying.remove(id), CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES));
+        }
+        return Optional.ofNullable(verifying.get(id));
+    }
+
+    @Override
+    public CompletableFuture<Bytes> answer(Bytes bytes) {
+        CompareCalls.Request request = calls.read(bytes);
+        return CompletableFuture.supplyAsync(
+                () -> request.kind() == CompareCalls.Kind.LOGS ? logs.answer(request) : scans.answer(request), loop);
+    }
+
+    @Override
+    public void receive(Bytes message) {
+        throw new IllegalArgumentException("comparisons use only calls");
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        pools.forEach(ExecutorService::shutdownNow);
+    }
+}

@@ -1,0 +1,127 @@
+package io.quorate.statemachine.shard.compare;
+
+import io.quorate.statemachine.shard.apply.StateReader;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadUnavailableException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/** A node's side of the {@link StateComparison}s in which its replicas take part. Used by one thread. */
+final class StateScans {
+    private static final int MAX_SCANS = 64;
+
+    private final ReplicaComparisons.Host host;
+    private final Map<UUID, ComparedReplica> replicas;
+    private final Executor fast;
+    private final Executor slow;
+    private final Map<UUID, StateScan> scans = new HashMap<>();
+
+    StateScans(ReplicaComparisons.Host host, Map<UUID, ComparedReplica> replicas, Executor fast, Executor slow) {
+        this.host = host;
+        this.replicas = replicas;
+        this.fast = fast;
+        this.slow = slow;
+    }
+
+    Bytes answer(CompareCalls.Request request) {
+        try {
+            return Decoder.decode(
+                            "a step of a comparison",
+                            request.body(),
+                            in -> step(request.kind(), in.uuid(), in.uuid(), in))
+                    .encode();
+        } catch (ReadUnavailableException | StateStoreException | UncheckedIOException e) {
+            return ScanState.failed(e.getMessage()).encode();
+        }
+    }
+
+    private ScanState step(CompareCalls.Kind kind, UUID group, UUID id, Decoder in) {
+        if (kind == CompareCalls.Kind.PIN) {
+            Optional.ofNullable(scans.remove(id)).ifPresent(StateScan::close);
+            if (scans.size() >= MAX_SCANS) {
+                throw StateReader.unavailable("its node takes part in " + MAX_SCANS + " comparisons already");
+            }
+            scans.put(id, new StateScan(usable(group, in.text()), in.number()));
+        }
+        StateScan scan = scans.get(id);
+        if (scan == null) {
+            throw StateReader.unavailable("its node has restarted, or has too little disk space to keep a snapshot");
+        }
+        if (kind == CompareCalls.Kind.SCAN) {
+            boolean throttled = in.flag();
+            (throttled ? slow : fast).execute(() -> scan.run(throttled));
+        } else if (kind == CompareCalls.Kind.FINISH) {
+            scans.remove(id).close();
+            judge(
+                    scan,
+                    in.list(from -> Map.entry(PeerId.parse(from.text()), from.text())).stream()
+                            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+        }
+        return scan.state();
+    }
+
+    private ComparedReplica usable(UUID group, String shard) {
+        ComparedReplica replica = replicas.get(group);
+        if (replica == null || !replica.isServed()) {
+            throw StateReader.unavailable(host.kept().list().stream()
+                    .filter(kept -> kept.shard().name().equals(shard))
+                    .map(SetAsideReplica::reason)
+                    .findAny()
+                    .orElse("its node does not have the shard"));
+        }
+        replica.health.problem().ifPresent(problem -> {
+            throw StateReader.unavailable(problem);
+        });
+        return replica;
+    }
+
+    /** Each replica decides by the members that it has now, because they may have changed during a long scan. */
+    private void judge(StateScan scan, Map<PeerId, String> digests) {
+        ComparedReplica replica = scan.replica;
+        List<Peer> members = replica.shard.status().peers();
+        List<PeerId> holders = members.stream()
+                .filter(peer -> peer.role().holdsData())
+                .map(Peer::id)
+                .toList();
+        digests.keySet().retainAll(holders);
+        if (!digests.containsKey(host.self()) || !replica.isServed()) {
+            return;
+        }
+        Optional<String> majority = Verdicts.majorityDigest(members, digests);
+        boolean disputed = majority.isEmpty() && Set.copyOf(digests.values()).size() > 1;
+        try {
+            if (majority.isPresent() && !majority.get().equals(digests.get(host.self()))) {
+                replica.stop(
+                        "its state at LSN "
+                                + scan.state().digest().orElseThrow().applied()
+                                + " is not that of the majority; check its disk, and that the application's apply is deterministic");
+            } else if (disputed || majority.isPresent() || digests.size() == holders.size()) {
+                replica.dispute(disputed);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Releases the snapshots whose coordinator is gone. A snapshot keeps overwritten data, so a full disk releases all. */
+    void expire() {
+        for (UUID id : List.copyOf(scans.keySet())) {
+            if (scans.get(id).isAbandoned() || host.disk().isFull()) {
+                scans.remove(id).close();
+            }
+        }
+    }
+}

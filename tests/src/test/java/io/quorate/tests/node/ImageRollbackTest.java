@@ -1,0 +1,148 @@
+package io.quorate.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.shard.compare.ReplicaComparisons;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Node n2 goes back to an image that lacks an acknowledged write. Node n3 was away, so only n1 has that write. */
+@Tag("integration")
+class ImageRollbackTest {
+    private List<ShardId> shards;
+
+    @TempDir
+    private Path directory;
+
+    private ComparedNodes nodes;
+
+    @AfterEach
+    void stop() throws IOException {
+        nodes.close();
+    }
+
+    @BeforeEach
+    void acknowledgeAWriteAfterTheImage() throws IOException {
+        nodes = new ComparedNodes(directory);
+        shards = Stream.of("raft", "paxos")
+                .map(engine -> nodes.create(engine, "kv", Consensus.of(engine)))
+                .toList();
+        put("early");
+        nodes.stop(2, 3);
+        Nodes.image(nodes.data(2), directory.resolve("image"));
+        nodes.start(2);
+        shards.forEach(shard -> nodes.admin.transferLeadership(shard, new NodeId("n1")));
+        put("paid");
+    }
+
+    private void put(String key) {
+        shards.forEach(shard -> nodes.put(shard, key));
+    }
+
+    private void rollBack() throws IOException {
+        nodes.stop(2);
+        DurableFiles.deleteTree(nodes.data(2));
+        Files.move(directory.resolve("image"), nodes.data(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theOnlyCopyIsSetAsideBeforeEntriesOrACheckpointOverwriteIt(boolean checkpoint) throws IOException {
+        nodes.stop(1);
+        rollBack();
+        for (int epoch = 0; epoch < 3; epoch++) {
+            nodes.start(2, 3);
+            put("other" + epoch);
+            if (checkpoint) {
+                shards.forEach(nodes.admin::checkpoint);
+            }
+            nodes.stop(2, 3);
+        }
+        nodes.start(2, 3);
+        put("last");
+        nodes.start(1);
+
+        for (ShardId shard : shards) {
+            await().atMost(Nodes.PATIENCE).until(() -> nodes.setAside(1, shard).size() == 1);
+            SetAsideReplica kept = nodes.setAside(1, shard).get(0);
+            assertThat(kept.reason()).contains("its log has forked");
+            assertThat(new SetAsideDirectory(nodes.data(1))
+                            .export(kept.id(), new RocksDbStateStoreFactory(RocksDbMemory.lan())))
+                    .content()
+                    .contains("\"key\":\"paid\"");
+            nodes.rebuild(1, shard);
+        }
+        assertThat(ReplicaComparisons.differing(nodes.data(2)) + ReplicaComparisons.differing(nodes.data(3)))
+                .isZero();
+    }
+
+    @Test
+    void aVoterThatReturnsWithLessToTheSameLeaderCatchesUp() throws IOException {
+        nodes.start(3);
+        put("more");
+        rollBack();
+        nodes.start(2);
+
+        for (ShardId shard : shards) {
+            nodes.awaitEqual(shard);
+            await().atMost(Nodes.PATIENCE)
+                    .until(() -> nodes.status(2, shard).health().isEmpty());
+        }
+    }
+
+    /** An observer cannot win the election itself, so only its report keeps the voters from forking the log. */
+    @Test
+    void votersThatLearnOfTheirLossElectNoLeaderWithoutTheWrite() throws IOException {
+        nodes.start(3);
+        for (ShardId shard : shards) {
+            nodes.admin.removePeer(shard, new NodeId("n1"));
+            nodes.admin.addPeer(shard, nodes.address(1), false);
+        }
+        nodes.stop(2, 3);
+        for (int node : List.of(2, 3)) {
+            Nodes.image(nodes.data(node), directory.resolve("image" + node));
+        }
+        nodes.start(2, 3);
+        nodes.stop(1);
+        put("late");
+        nodes.start(1);
+        put("later");
+        Lsn acknowledged = nodes.status(1, shards.get(1)).applied();
+        nodes.stop(2, 3);
+        for (int node : List.of(2, 3)) {
+            DurableFiles.deleteTree(nodes.data(node));
+            Files.move(directory.resolve("image" + node), nodes.data(node));
+        }
+
+        nodes.start(2);
+        assertThat(nodes.status(2, shards.get(0)).health().orElseThrow()).contains("returned with less");
+        nodes.start(3);
+        await().atMost(Nodes.PATIENCE).until(() -> Stream.of(2, 3)
+                .anyMatch(node ->
+                        nodes.status(node, shards.get(0)).health().orElse("").contains("waits for a leader")));
+        // Paxos voters can fetch what they lack from the observer.
+        await().atMost(Nodes.PATIENCE)
+                .until(() -> nodes.status(2, shards.get(1)).applied().equals(acknowledged));
+        assertThat(ReplicaComparisons.differing(nodes.data(1))).isZero();
+    }
+}
