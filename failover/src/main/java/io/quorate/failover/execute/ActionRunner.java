@@ -55,6 +55,7 @@ final class ActionRunner implements AutoCloseable {
         this.admin = new ClusterAdmin(List.of(node.address()), node.settings().tls(), TIMEOUT, this::progress)
                 .bindTo(node.cluster());
         this.calls = NodeModules.calls(admin);
+        calls.sendAs(node.self());
     }
 
     private void progress(String line) {

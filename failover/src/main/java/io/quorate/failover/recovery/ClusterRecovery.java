@@ -3,6 +3,7 @@ package io.quorate.failover.recovery;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
@@ -36,10 +37,17 @@ public final class ClusterRecovery {
      * Returns what the survivors have, and what would be done. Changes nothing.
      *
      * @throws AdminException {@code ALIVE} if a lost node answers the caller or a survivor; {@code UNACCOUNTED} if another node does not
-     *     answer; {@code UNKNOWN_NODE}; {@code NO_METADATA} if no survivor has the metadata shard
+     *     answer; {@code UNKNOWN_NODE}; {@code NO_METADATA} if no survivor has the metadata shard, and one runs a release
+     *     that cannot rebuild it
      */
     public RecoveryPlan plan(Set<NodeId> lost) {
-        return census(lost).plan();
+        Survivors survivors = census(lost);
+        if (!survivors.settling().isZero()) {
+            progress.accept("a survivor has just started; waiting for nodes that joined while it was down");
+            Attempts.rest(survivors.settling(), "further survivors");
+            survivors = census(lost);
+        }
+        return survivors.plan(lost);
     }
 
     /**
@@ -48,29 +56,32 @@ public final class ClusterRecovery {
      * @throws AdminException as {@link #plan}, whose checks are repeated; {@code PLAN_CHANGED} if more would be lost than was confirmed
      */
     public RecoveryResult recover(RecoveryPlan confirmed) {
-        SurvivorCensus census = census(confirmed.named());
-        RecoveryPlan plan = census.plan();
-        if (!confirmed.lost().containsAll(plan.lost()) || !rebuilt(confirmed).containsAll(rebuilt(plan))) {
+        Survivors census = census(confirmed.named());
+        RecoveryPlan plan = census.plan(confirmed.named());
+        if (!confirmed.lost().containsAll(plan.lost())
+                || !rebuilt(confirmed).containsAll(rebuilt(plan))
+                || Survivors.losesMetadata(plan) && !Survivors.losesMetadata(confirmed)) {
             throw new AdminException(
                     "PLAN_CHANGED", "the cluster has changed since the plan was made; repeat the recovery");
         }
-        if (census.metadata().shards().isEmpty()
+        if (!Survivors.losesMetadata(plan)
+                && census.metadata().shards().isEmpty()
                 && census.remainsOf(ShardId.METADATA).intended().isPresent()) {
             // A crash came between the metadata's generations. Only its records tell which shards were removed.
-            new RecoveryRun(admin, census, progress).resumeMetadata();
+            new RecoveryRun(admin, census, plan, progress).resumeMetadata();
             census = census(confirmed.named());
         }
-        return new RecoveryRun(admin, census, progress).run();
+        return new RecoveryRun(admin, census, census.plan(confirmed.named()), progress).run();
     }
 
     private static List<ShardId> rebuilt(RecoveryPlan plan) {
         return plan.shards(Treatment.REBUILD).stream().map(ShardRecovery::name).toList();
     }
 
-    private SurvivorCensus census(Set<NodeId> lost) {
+    private Survivors census(Set<NodeId> lost) {
         if (lost.isEmpty()) {
             throw new AdminException("INVALID", "no node is named as lost");
         }
-        return new SurvivorCensus(NodeModules.calls(admin), lost);
+        return SurvivorCensus.take(NodeModules.calls(admin), lost);
     }
 }

@@ -18,7 +18,7 @@ public record RecoveryResult(RecoveryPlan plan, Map<ShardId, Rebuilt> rebuilt, M
      * Where a shard's new generation begins.
      *
      * @param keptUpTo the last LSN that was kept; later ones are assigned again
-     * @param unusedEntries consensus entries of a survivor that do not continue that log, and were discarded
+     * @param unusedEntries consensus entries of a survivor that do not continue that log, whose replica is therefore set aside
      * @param orphanedFiles files of chunks that only lost entries named; they are in the nodes' {@code chunks/orphaned}
      */
     public record Rebuilt(Lsn keptUpTo, long unusedEntries, int orphanedFiles) {}

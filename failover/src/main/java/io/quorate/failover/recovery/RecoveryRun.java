@@ -7,7 +7,9 @@ import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.failover.recovery.plan.ShardRemains;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
+import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.statemachine.cluster.recovery.RecoveryIntent;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
@@ -15,6 +17,8 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Generation;
+import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
@@ -22,30 +26,33 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.recovery.SurvivingReplica;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Carries out the plan of one census. Every step may have been done before, by a run that was interrupted. Blocking. */
 final class RecoveryRun {
     private final String id = UUID.randomUUID().toString();
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
-    private final SurvivorCensus census;
+    private final Survivors census;
     private final RecoveryPlan plan;
     private final Consumer<String> progress;
     private final Map<ShardId, RecoveryResult.Rebuilt> rebuilt = new HashMap<>();
     private final Map<ShardId, String> failures = new HashMap<>();
 
-    RecoveryRun(ClusterAdmin admin, SurvivorCensus census, Consumer<String> progress) {
+    RecoveryRun(ClusterAdmin admin, Survivors census, RecoveryPlan plan, Consumer<String> progress) {
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.census = census;
-        this.plan = census.plan();
+        this.plan = plan;
         this.progress = progress;
     }
 
@@ -58,16 +65,19 @@ final class RecoveryRun {
 
     RecoveryResult run() {
         RecoveryIntent intent = new RecoveryIntent(
-                census.survivors(),
+                census.all(),
                 plan.shards(Treatment.REBUILD).stream()
                         .map(ShardRecovery::shard)
-                        .toList());
+                        .toList(),
+                Survivors.losesMetadata(plan));
         ObjectNode declaration = ClusterCalls.none().put("run", id).set("lost", RecoveryProtocol.texts(plan.lost()));
         declaration.set("intent", intent.write());
         for (PeerId survivor : plan.survivors()) {
             progress.accept("fencing the lost nodes on " + survivor.node());
-            census.call(survivor, RecoveryProtocol.DECLARE, declaration);
+            call(survivor, RecoveryProtocol.DECLARE, declaration);
         }
+        calls.addContacts(census.all().stream().map(Peer::address).toList());
+        calls.ignoreLost(plan.lost());
         plan.shards(Treatment.BLOCKED)
                 .forEach(shard -> failures.put(shard.name(), shard.warnings().get(0)));
         each(Treatment.REBUILD, this::rebuild);
@@ -77,12 +87,17 @@ final class RecoveryRun {
         each(Treatment.REBUILD, this::readmit);
         each(Treatment.DROP_LOST, this::dropLost);
         progress.accept("removing the lost nodes from the cluster");
-        calls.onLeader(ShardId.METADATA, RecoveryProtocol.REMOVE, declaration, calls.deadline());
+        ObjectNode removal = declaration
+                .deepCopy()
+                .set("nodes", RecoveryProtocol.array(plan.lost(), peer -> DescriptorJson.write(census.locate(peer))));
+        calls.onLeader(ShardId.METADATA, RecoveryProtocol.REMOVE, removal, calls.deadline());
         if (!intent.shards().isEmpty()) {
             excludeEarlierBuilds();
         }
         if (failures.isEmpty()) {
-            plan.survivors().forEach(survivor -> census.call(survivor, RecoveryProtocol.FINISH, declaration));
+            plan.survivors()
+                    .forEach(survivor ->
+                            call(survivor, RecoveryProtocol.FINISH, declaration, AdminProtocol.MOST_TIMEOUT));
         }
         return new RecoveryResult(plan, rebuilt, failures);
     }
@@ -106,25 +121,37 @@ final class RecoveryRun {
     private void rebuild(ShardDescriptor next) {
         PeerId source = next.peers().get(0).id();
         ObjectNode arguments = ClusterCalls.none().put("run", id).set("next", DescriptorJson.write(next));
-        List<String> others = census.remainsOf(next.shard()).current().stream()
-                .filter(replica -> replica.open() && !replica.peer().equals(source))
-                .map(replica -> census.addressOf(replica.peer()))
+        if (next.shard().equals(ShardId.METADATA) && Survivors.losesMetadata(plan)) {
+            progress.accept("shard " + next.shard() + ": starting generation " + next.generation() + " empty");
+            call(source, RecoveryProtocol.BEGIN, arguments, AdminProtocol.MOST_TIMEOUT);
+            return;
+        }
+        List<PeerId> logs = census.remainsOf(next.shard()).current().stream()
+                .filter(SurvivingReplica::open)
+                .map(SurvivingReplica::peer)
+                .toList();
+        List<String> others = logs.stream()
+                .filter(peer -> !peer.equals(source))
+                .map(census::addressOf)
                 .toList();
         awaitNoOldLeader(next);
         progress.accept("shard " + next.shard() + ": merging the surviving logs on " + source.node());
-        JsonNode sealed = census.call(
+        JsonNode sealed = call(
                 source,
                 RecoveryProtocol.SEAL,
                 arguments.set("others", RecoveryProtocol.texts(others)),
                 AdminProtocol.MOST_TIMEOUT);
+        arguments.set("index", sealed.get("index"));
+        // A source that has deleted its old replica keeps the state of an earlier run, and reads no log.
+        List<PeerId> merged = logs.contains(source) ? logs : List.of();
         Optional<RecoveryResult.Rebuilt> result = Optional.ofNullable(sealed.get("lsn"))
                 .map(lsn -> new RecoveryResult.Rebuilt(
                         new Lsn(lsn.asLong()),
                         sealed.path("unused").asLong(),
-                        setChunksAside(arguments.set("lsn", lsn))));
+                        setChunksAside(arguments.set("lsn", lsn), merged)));
         progress.accept("shard " + next.shard() + ": starting generation " + next.generation()
                 + result.map(kept -> " after lsn " + kept.keptUpTo()).orElse(""));
-        census.call(source, RecoveryProtocol.BEGIN, arguments, AdminProtocol.MOST_TIMEOUT);
+        call(source, RecoveryProtocol.BEGIN, arguments, AdminProtocol.MOST_TIMEOUT);
         result.ifPresent(kept -> rebuilt.put(next.shard(), kept));
         if (census.metadata().shards().stream()
                 .anyMatch(
@@ -133,9 +160,12 @@ final class RecoveryRun {
         }
     }
 
-    private int setChunksAside(ObjectNode arguments) {
+    private int setChunksAside(ObjectNode arguments, List<PeerId> merged) {
         return plan.survivors().stream()
-                .mapToInt(survivor -> census.call(survivor, RecoveryProtocol.SET_ASIDE, arguments)
+                .mapToInt(survivor -> call(
+                                survivor,
+                                RecoveryProtocol.SET_ASIDE,
+                                arguments.put("merged", merged.contains(survivor)))
                         .path("files")
                         .asInt())
                 .sum();
@@ -165,20 +195,36 @@ final class RecoveryRun {
                 .toList();
     }
 
-    /** Metadata that kept its majority is right about all that the loss did not touch. */
+    /** Metadata that kept its majority is right about all that the loss did not touch, unless an earlier recovery missed a survivor. */
     private ObjectNode adoption() {
         boolean metadataRebuilt = plan.shards().get(0).treatment() == Treatment.REBUILD;
-        List<Peer> nodes = census.survivors().stream()
+        boolean mayLack = !plan.shards().get(0).shard().generation().equals(Generation.FIRST);
+        Set<NodeId> recorded =
+                census.metadata().nodes().stream().map(NodeRecord::node).collect(Collectors.toSet());
+        List<Peer> nodes = census.registered().stream()
                 .filter(node -> metadataRebuilt
-                        && !census.inventoryOf(node.id()).replicas().isEmpty())
+                        || mayLack && !recorded.contains(node.id().node()))
                 .toList();
         List<ShardRecovery> shards = plan.shards().stream()
-                .filter(shard -> metadataRebuilt || shard.treatment() != Treatment.NONE)
+                .filter(shard -> metadataRebuilt
+                        || shard.treatment() != Treatment.NONE
+                        || mayLack && census.remainsOf(shard.name()).recorded().isEmpty())
                 .filter(shard -> shard.treatment() == Treatment.REBUILD
+                        || metadataRebuilt && shard.treatment() == Treatment.NO_SURVIVOR && !isRecorded(shard.shard())
                         || !census.remainsOf(shard.name()).current().isEmpty())
                 .toList();
+        List<SkipRecord> skips = nodes.stream()
+                .flatMap(node -> census.inventoryOf(node.id()).knowledge().stream())
+                .flatMap(known -> known.skips().stream())
+                .toList();
         ObjectNode arguments = ClusterCalls.none().set("nodes", RecoveryProtocol.array(nodes, DescriptorJson::write));
+        arguments.set("skips", RecoveryProtocol.array(skips, SkipRecord::write));
         return arguments.set("shards", RecoveryProtocol.array(shards, this::asServed));
+    }
+
+    private boolean isRecorded(ShardDescriptor shard) {
+        return census.metadata().shards().stream()
+                .anyMatch(record -> record.descriptor().groupId().equals(shard.groupId()));
     }
 
     private JsonNode asServed(ShardRecovery shard) {
@@ -208,7 +254,7 @@ final class RecoveryRun {
         for (Peer member : RosterJson.read(roster).peers()) {
             if (plan.survivors().contains(member.id())
                     && census.inventoryOf(member.id()).rosters().containsKey(shard.shard())) {
-                census.call(
+                call(
                         member.id(),
                         AdminProtocol.ROSTER_PUT,
                         arguments.put("peer", member.id().toString()));
@@ -225,7 +271,12 @@ final class RecoveryRun {
             admin.addPeer(next.shard(), peer.address(), peer.role());
         }
         for (SurvivingReplica replica : superseded(next)) {
-            census.call(replica.peer(), "shard.close", DescriptorJson.write(replica.shard()));
+            // Nodes after release 0.2 delete these or set them aside when the recovery finishes.
+            if (census.inventoryOf(replica.peer()).knowledge().isEmpty()
+                    && replica.open()
+                    && replica.shard().generation().recovered().equals(next.generation())) {
+                call(replica.peer(), "shard.close", DescriptorJson.write(replica.shard()));
+            }
         }
     }
 
@@ -245,5 +296,14 @@ final class RecoveryRun {
             progress.accept("raising the cluster's feature level");
             admin.upgradeShard(ShardId.METADATA, OptionalInt.empty(), false);
         }
+    }
+
+    private JsonNode call(PeerId survivor, String operation, ObjectNode arguments) {
+        return call(survivor, operation, arguments, ClusterCalls.remaining(calls.deadline()));
+    }
+
+    private JsonNode call(PeerId survivor, String operation, ObjectNode arguments, Duration timeout) {
+        return calls.call(
+                census.addressOf(survivor), operation, SurvivorCensus.addressedTo(survivor, arguments), timeout);
     }
 }

@@ -222,6 +222,7 @@ public final class QuorateNode implements AutoCloseable {
                 new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()));
         modules.attach(new RecoveryOperations(chunks));
         this.nodes = new AdminClient(config.tls());
+        nodes.sendAs(identity().peer());
         this.reconciler = new ShardReconciler(nodes);
         this.standing = new StandingWatch(identity().peer(), config.address(), run, config.tls(), System::nanoTime);
         this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));

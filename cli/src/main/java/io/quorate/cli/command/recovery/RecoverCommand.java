@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
             "",
             "It shows what each survivor has, and asks. A shard that lost its majority then continues with all that is in the survivors'"
                     + " logs. Writes that reached only lost nodes are lost, even if they were acknowledged. The lost nodes are removed from"
-                    + " all shards and from the cluster, and can never rejoin. If their disks still exist, start them instead.",
+                    + " all shards and from the cluster, and can never rejoin. If their disks still exist, start them instead."
+                    + " If no survivor has the metadata, it is rebuilt from what the survivors serve.",
             "",
             "Keep all survivors running; no leader is needed. It is refused if a lost node answers, or another node does not. After a"
                     + " failure or a crash, repeat it. The exit code is 7 if a shard has no survivor or could not be recovered."

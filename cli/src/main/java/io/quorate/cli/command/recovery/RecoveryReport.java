@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -75,6 +76,11 @@ final class RecoveryReport {
                         + Failures.plain(result.failures().get(shard.name())));
             } else if (shard.treatment() == Treatment.NO_SURVIVOR) {
                 lines.add(name + " is lost: " + shard.warnings().get(0));
+            } else if (shard.treatment() == Treatment.REBUILD
+                    && shard.name().equals(ShardId.METADATA)
+                    && !shard.warnings().isEmpty()
+                    && shard.copies().isEmpty()) {
+                lines.add(name + " is recovered, but " + String.join("; ", shard.warnings()));
             } else if (shard.treatment() == Treatment.REBUILD) {
                 lines.add(name + " is recovered"
                         + Optional.ofNullable(result.rebuilt().get(shard.name()))

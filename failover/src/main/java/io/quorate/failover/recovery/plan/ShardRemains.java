@@ -8,6 +8,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.recovery.LogExtent;
 import io.quorate.wal.recovery.SurvivingReplica;
 import java.util.ArrayList;
@@ -97,7 +98,12 @@ public record ShardRemains(
                             + "', then restore it from an archive or promote its standby");
         }
         if (latest().consensus().isMultiMaster()) {
-            return leave(Treatment.DROP_LOST, "writes that reached no survivor are lost");
+            return found().peers().stream().anyMatch(peer -> survivors.containsKey(peer.id()))
+                    ? leave(Treatment.DROP_LOST, "writes that reached no survivor are lost")
+                    : leave(
+                            Treatment.NO_SURVIVOR,
+                            "only a former member survives; run 'quorate shards remove " + latest().shard()
+                                    + "', which sets that replica aside for 'quorate salvage'");
         }
         if (hasMajority()) {
             return leave(Treatment.DROP_LOST);
@@ -201,6 +207,16 @@ public record ShardRemains(
         if (!found().consensus().equals(next.consensus())) {
             warnings.add(
                     "it continues without erasure coding, and ends at the first entry of which too few shares survive");
+        }
+        List<NodeId> unread = replicas.stream()
+                .filter(replica ->
+                        !replica.isBlank() && !(replica.open() && current().contains(replica)))
+                .map(replica -> replica.peer().node())
+                .toList();
+        if (intended.isEmpty() && !unread.isEmpty() && !next.shard().equals(ShardId.METADATA)) {
+            warnings.add(
+                    "the replicas on " + unread
+                            + " are closed or of an earlier generation; they are not merged, but set aside for 'quorate salvage'");
         }
         List<Peer> members = next.peers().stream()
                 .filter(peer -> survivors.containsKey(peer.id()))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -139,5 +140,21 @@ class ShardRemainsTest {
         assertThat(decide(null, shard(RECOVERED, "12"), replica(1, 1, "123", 0, 9), replica(2, 1, "123", 0, 9))
                         .treatment())
                 .isEqualTo(Treatment.DROP_LOST);
+    }
+
+    @Test
+    void aFormerMemberOfAGossipShardCannotContinueIt() {
+        SurvivingReplica former = new SurvivingReplica(
+                peer(1).id(),
+                shard(1, "13").withConsensus(Consensus.GOSSIP),
+                true,
+                peers("3"),
+                Optional.empty(),
+                new LogExtent(0, -1, 1, -1),
+                5,
+                new Lsn(5),
+                List.of());
+
+        assertThat(decide(null, null, former).treatment()).isEqualTo(Treatment.NO_SURVIVOR);
     }
 }

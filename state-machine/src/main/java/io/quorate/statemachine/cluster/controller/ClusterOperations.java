@@ -72,6 +72,7 @@ public final class ClusterOperations {
         String application = DescriptorJson.text(arguments, "application");
         boolean standby = arguments.path("standby").asBoolean();
         Consensus consensus = DescriptorJson.readConsensus(arguments);
+        metadata.requireRepaired();
         MetadataShard.checkAllows(metadata.featureLevel(), consensus);
         // the oldest that this node still has: a node that was not restarted yet has it, too
         int applyVersion =

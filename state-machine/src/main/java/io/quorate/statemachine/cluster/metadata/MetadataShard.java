@@ -98,17 +98,23 @@ public final class MetadataShard {
         }
     }
 
+    /** @throws AdminException {@code BEHIND} until a recovery has recorded the survivors' shards, which ends with this shard's record */
+    public void requireRepaired() {
+        if (!generation().equals(Generation.FIRST)
+                && get(ShardRecord.key(ID.value()))
+                        .filter(own ->
+                                ShardRecord.read(own).descriptor().generation().equals(generation()))
+                        .isEmpty()) {
+            throw new AdminException("BEHIND", "the metadata may lack shards until 'quorate recover' has finished");
+        }
+    }
+
     /** Chunk groups of all shards that there are, as of now, this one's among them. */
     public Set<UUID> groups() {
+        requireRepaired();
         Set<UUID> groups = new HashSet<>(Set.of(shard.descriptor().chunkGroupId()));
         for (ObjectNode document : list(ShardRecord.PREFIX).values()) {
             ShardRecord record = ShardRecord.read(document);
-            if (record.descriptor().shard().equals(ID)
-                    && !record.descriptor()
-                            .generation()
-                            .equals(shard.descriptor().generation())) {
-                throw new AdminException("BEHIND", "the metadata may lack shards until 'quorate recover' has finished");
-            }
             if (record.state() != ShardRecord.State.REMOVED) {
                 groups.add(record.descriptor().chunkGroupId());
             }

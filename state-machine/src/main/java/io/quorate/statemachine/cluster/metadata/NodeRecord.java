@@ -85,6 +85,13 @@ public record NodeRecord(
         return new NodeRecord(peer, address, zone, otherChunks, state, joined, removed);
     }
 
+    /** Removes one incarnation of the node, which need not be the present one. */
+    public NodeRecord remove(PeerId incarnation) {
+        Set<PeerId> all = new TreeSet<>(removed);
+        all.add(incarnation);
+        return incarnation.equals(peer) ? remove() : new NodeRecord(peer, address, zone, chunks, state, joined, all);
+    }
+
     public NodeRecord remove() {
         Set<PeerId> all = new TreeSet<>(removed);
         all.add(peer);

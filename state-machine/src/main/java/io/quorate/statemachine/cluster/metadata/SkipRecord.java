@@ -53,6 +53,17 @@ public record SkipRecord(
         return new SkipRecord(shard, lsn, attempt, State.PROPOSED, 0, Set.of(), Set.of());
     }
 
+    /** Returns the record from which a replica's mark came. */
+    public static SkipRecord of(ShardDescriptor shard, SkipMark mark) {
+        State state =
+                switch (mark.state()) {
+                    case HELD -> State.PROPOSED;
+                    case SKIPPED -> State.DECIDED;
+                    case RELEASED -> State.WITHDRAWN;
+                };
+        return proposed(shard, mark.lsn(), mark.attempt()).with(state, mark.checksum());
+    }
+
     public static String prefix(ShardId shard, Generation generation) {
         return PREFIX + shard + "/" + generation + "/";
     }

@@ -7,17 +7,24 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ReplicaRoster;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Brings the metadata, which may have lost its latest changes, in line with what the survivors serve. Runs on its leader. Blocking. */
 public record MetadataRepair(MetadataShard metadata) {
+    private static final String CLUSTER_KEY = "cluster";
+    private static final Comparator<SkipRecord> BY_PROGRESS = Comparator.comparing(
+                    (SkipRecord skip) -> skip.state() == SkipRecord.State.DECIDED)
+            .thenComparingInt(SkipRecord::attempt)
+            .thenComparing(SkipRecord::state);
     /**
      * Records the nodes and the shards. The metadata shard's own record comes last: until it has the new generation, the chunks of
      * unknown shards are not collected ({@link MetadataShard#groups}).
@@ -28,6 +35,22 @@ public record MetadataRepair(MetadataShard metadata) {
                 .sorted(Comparator.comparing(
                         shard -> shard.path("shard").asText().equals(MetadataShard.ID.value())))
                 .forEachOrdered(this::adoptShard);
+        RecoveryProtocol.list(arguments.path("skips"), SkipRecord::read).forEach(this::adoptSkip);
+        if (metadata.get(CLUSTER_KEY).isEmpty()) {
+            put(
+                    CLUSTER_KEY,
+                    Optional.empty(),
+                    DescriptorJson.object().put("id", metadata.cluster().toString()));
+        }
+    }
+
+    /** A shard takes no new member unless the metadata can tell that member of every skipped entry. */
+    private void adoptSkip(SkipRecord found) {
+        Optional<ObjectNode> before = metadata.get(found.key());
+        if (before.filter(known -> BY_PROGRESS.compare(SkipRecord.read(known), found) >= 0)
+                .isEmpty()) {
+            put(found.key(), before, found.write());
+        }
     }
 
     private void adoptNode(Peer peer) {
@@ -87,14 +110,26 @@ public record MetadataRepair(MetadataShard metadata) {
         return record.state() == ShardRecord.State.REMOVING || record.state() == ShardRecord.State.REMOVED;
     }
 
-    /** Removes nodes from the cluster, even if a shard without a survivor still names them. */
-    public void remove(Set<PeerId> lost) {
+    /**
+     * Removes nodes from the cluster, even if a shard without a survivor still names them.
+     *
+     * @param located the lost peers with their addresses; the metadata may have no record of them
+     */
+    public void remove(Set<PeerId> lost, List<Peer> located) {
+        located.forEach(this::recordLost);
         metadata.list(NodeRecord.PREFIX).forEach((key, document) -> {
             NodeRecord record = NodeRecord.read(document);
             if (lost.contains(record.peer())) {
                 put(key, Optional.of(document), record.remove().write());
             }
         });
+    }
+
+    private void recordLost(Peer peer) {
+        String key = NodeRecord.key(peer.id().node());
+        Optional<ObjectNode> before = metadata.get(key);
+        NodeRecord known = before.map(NodeRecord::read).orElseGet(() -> NodeRecord.of(peer.id(), peer.address()));
+        put(key, before, known.remove(peer.id()).write());
     }
 
     private void put(String key, Optional<ObjectNode> before, ObjectNode after) {

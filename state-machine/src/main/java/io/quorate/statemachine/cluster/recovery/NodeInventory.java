@@ -37,7 +37,8 @@ public record NodeInventory(
         Records metadata,
         Set<PeerId> fenced,
         Set<PeerId> reachable,
-        RecoveryIntent intent) {
+        RecoveryIntent intent,
+        Optional<NodeKnowledge> knowledge) {
     /** The metadata's documents. */
     public record Records(List<NodeRecord> nodes, List<ShardRecord> shards) {
         public static final Records NONE = new Records(List.of(), List.of());
@@ -52,6 +53,7 @@ public record NodeInventory(
         node.set("shards", array(metadata.shards(), ShardRecord::write));
         node.set("fenced", texts(fenced));
         node.set("reachable", texts(reachable));
+        knowledge.ifPresent(known -> node.set("knowledge", known.write()));
         return node.set("intent", intent.write());
     }
 
@@ -66,7 +68,8 @@ public record NodeInventory(
                         list(node.path("shards"), shard -> ShardRecord.read((ObjectNode) shard))),
                 peerIds(node.path("fenced")),
                 peerIds(node.path("reachable")),
-                RecoveryIntent.read(node.path("intent")));
+                RecoveryIntent.read(node.path("intent")),
+                Optional.ofNullable(node.get("knowledge")).map(NodeKnowledge::read));
     }
 
     private static JsonNode writeReplica(SurvivingReplica replica) {

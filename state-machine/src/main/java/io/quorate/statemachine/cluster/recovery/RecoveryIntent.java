@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,8 +18,9 @@ import java.util.Optional;
  *
  * @param survivors all surviving nodes
  * @param shards the next generations with their final members, of which the first bootstraps the group alone
+ * @param emptyMetadata whether the metadata's next generation begins empty, because no survivor had it
  */
-public record RecoveryIntent(List<Peer> survivors, List<ShardDescriptor> shards) {
+public record RecoveryIntent(List<Peer> survivors, List<ShardDescriptor> shards, boolean emptyMetadata) {
     public RecoveryIntent {
         survivors = List.copyOf(survivors);
         shards = List.copyOf(shards);
@@ -27,6 +29,9 @@ public record RecoveryIntent(List<Peer> survivors, List<ShardDescriptor> shards)
     public ObjectNode write() {
         ObjectNode node = DescriptorJson.object();
         node.set("survivors", array(survivors, DescriptorJson::write));
+        if (emptyMetadata) {
+            node.put("emptyMetadata", true);
+        }
         return node.set("shards", array(shards, DescriptorJson::write));
     }
 
@@ -34,7 +39,8 @@ public record RecoveryIntent(List<Peer> survivors, List<ShardDescriptor> shards)
     public static RecoveryIntent read(JsonNode node) {
         return new RecoveryIntent(
                 list(node.path("survivors"), DescriptorJson::readPeer),
-                list(node.path("shards"), DescriptorJson::readDescriptor));
+                list(node.path("shards"), DescriptorJson::readDescriptor),
+                node.path("emptyMetadata").asBoolean());
     }
 
     /** Returns the peer that is to bootstrap a generation. */
@@ -43,5 +49,12 @@ public record RecoveryIntent(List<Peer> survivors, List<ShardDescriptor> shards)
                 .filter(shard -> shard.groupId().equals(next.groupId()))
                 .map(shard -> shard.peers().get(0).id())
                 .findFirst();
+    }
+
+    /** Returns true if a generation is to be bootstrapped without a state. */
+    public boolean beginsEmpty(ShardDescriptor next) {
+        return emptyMetadata
+                && next.shard().equals(ShardId.METADATA)
+                && sourceOf(next).isPresent();
     }
 }

@@ -19,22 +19,22 @@ public final class RecoveryProtocol {
     /** {@code {lost: [peer id], intent}}: fences the lost peers, and stores a {@link RecoveryIntent}. */
     public static final String DECLARE = "recovery.declare";
 
-    /** {@code {next, others: [address]}}: seals a first state. Answers with {@code lsn} and {@code unused}, unless it is in use. */
+    /** {@code {next, others: [address]}}: seals a first state. Answers with {@code lsn}, {@code index} and {@code unused}, unless it is in use. */
     public static final String SEAL = "recovery.seal";
 
-    /** {@code {next, lsn}}: sets aside the chunks of lost entries, and answers with the number of {@code files}. */
+    /** {@code {next, lsn, merged?, index?}}: notes whether the log was merged, sets aside the chunks of lost entries, and counts those {@code files}. */
     public static final String SET_ASIDE = "recovery.setAside";
 
     /** {@code {next}}: bootstraps the next generation on the sealed state. */
     public static final String BEGIN = "recovery.begin";
 
-    /** {@code {nodes: [peer], shards: [descriptor with roster?]}}: see {@link MetadataRepair#adopt}. */
+    /** {@code {nodes: [peer], shards: [descriptor with roster?], skips?}}: see {@link MetadataRepair#adopt}. */
     public static final String ADOPT = "recovery.adopt";
 
-    /** {@code {lost: [peer id]}}: removes the lost nodes from the metadata. */
+    /** {@code {lost: [peer id], nodes?: [peer]}}: removes the lost nodes from the metadata. */
     public static final String REMOVE = "recovery.remove";
 
-    /** {@code {intent}}: forgets that intent. */
+    /** {@code {intent}}: takes the replaced replicas off the node, and forgets that intent. */
     public static final String FINISH = "recovery.finish";
 
     private RecoveryProtocol() {}

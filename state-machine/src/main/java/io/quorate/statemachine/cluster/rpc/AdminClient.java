@@ -15,6 +15,7 @@ import io.quorate.statemachine.service.QuorateMethods;
 import io.quorate.statemachine.wire.AdminCall;
 import io.quorate.statemachine.wire.AdminReply;
 import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
 import java.util.Optional;
@@ -40,6 +41,7 @@ public final class AdminClient implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final NodeChannels channels;
+    private volatile Optional<PeerId> sender = Optional.empty();
 
     public AdminClient(Optional<TlsFiles> tls) {
         this(tls, Optional.empty());
@@ -49,6 +51,11 @@ public final class AdminClient implements AutoCloseable {
         this.channels = new NodeChannels(tls, token);
     }
 
+    /** Names this node as the {@link AdminSender} of all later calls. */
+    public void sendAs(PeerId self) {
+        sender = Optional.of(self);
+    }
+
     /**
      * Calls one operation of one node.
      *
@@ -56,7 +63,8 @@ public final class AdminClient implements AutoCloseable {
      *     #WRONG_SETTINGS}, or gives {@link #NO_ANSWER}
      */
     public JsonNode call(String address, String operation, ObjectNode arguments, Duration timeout) {
-        WireMessage request = new AdminCall(operation, Bytes.utf8(arguments.toString())).encode();
+        ObjectNode sent = sender.map(self -> AdminSender.name(self, arguments)).orElse(arguments);
+        WireMessage request = new AdminCall(operation, Bytes.utf8(sent.toString())).encode();
         // The first channel loads gRPC, which on a busy machine could use up the timeout.
         Channel channel = channels.to(address);
         CallWatch watch = new CallWatch();

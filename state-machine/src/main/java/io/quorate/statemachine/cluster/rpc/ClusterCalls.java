@@ -10,6 +10,7 @@ import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.time.Duration;
@@ -88,6 +89,8 @@ public final class ClusterCalls implements AutoCloseable {
     /** What is wrong with nodes is told once, however often they are tried. */
     private final Set<String> told = ConcurrentHashMap.newKeySet();
 
+    private final Set<String> lost = ConcurrentHashMap.newKeySet();
+
     private volatile boolean changed;
     private volatile boolean followsProgress;
     private volatile Runnable fence = () -> {};
@@ -147,6 +150,21 @@ public final class ClusterCalls implements AutoCloseable {
         }
         call(address, "hello", none(), timeout);
         return call(address, operation, arguments, timeout);
+    }
+
+    /** As {@link AdminClient#sendAs}. */
+    public void sendAs(PeerId self) {
+        client.sendAs(self);
+    }
+
+    /** Begins all later searches at these addresses as well as at the seeds. */
+    public void addContacts(Collection<String> addresses) {
+        known.addAll(addresses);
+    }
+
+    /** Never again takes one of these peers for a leader, or for a member that can speak for a gossip shard. */
+    public void ignoreLost(Set<PeerId> peers) {
+        peers.forEach(peer -> lost.add(peer.toString()));
     }
 
     public AdminBinding binding() {
@@ -262,6 +280,7 @@ public final class ClusterCalls implements AutoCloseable {
 
     private BiFunction<String, JsonNode, Optional<JsonNode>> leaderOf(ShardId shard) {
         return (address, status) -> newest.replica(status, shard)
+                .filter(replica -> !lost.contains(status.path("peer").asText()))
                 .filter(ClusterCalls::knowsMembers)
                 .map(replica -> replica.<ObjectNode>deepCopy().put("address", address));
     }

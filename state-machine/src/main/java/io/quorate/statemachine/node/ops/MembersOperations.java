@@ -75,7 +75,7 @@ public final class MembersOperations {
         return json;
     }
 
-    private static MembershipView read(JsonNode json) {
+    public static MembershipView read(JsonNode json) {
         Map<MembershipCounter, Long> counters = new EnumMap<>(MembershipCounter.class);
         for (MembershipCounter counter : MembershipCounter.values()) {
             counters.put(counter, json.path("counters").path(name(counter)).asLong());

@@ -22,6 +22,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.AdminBinding;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminRecipient;
+import io.quorate.statemachine.cluster.rpc.AdminSender;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.host.HostedShard;
@@ -231,6 +232,9 @@ public final class NodeOperations implements AdminHandler {
                 AdminBinding.clusterIn(arguments).ifPresent(this::checkCluster);
             }
             AdminRecipient.check(arguments, node.identity().node(), node.address());
+            node.host()
+                    .ifPresent(host -> AdminSender.check(
+                            arguments, host.authority().facts().lost()));
             if (change != null && operator) { // A writer only confirms slots, and could flood the log with that.
                 access.audit(caller, operation + " " + audited(arguments));
             }

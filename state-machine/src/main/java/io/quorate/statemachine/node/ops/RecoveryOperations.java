@@ -9,14 +9,17 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.statemachine.cluster.recovery.MetadataRepair;
 import io.quorate.statemachine.cluster.recovery.NodeInventory;
+import io.quorate.statemachine.cluster.recovery.NodeKnowledge;
 import io.quorate.statemachine.cluster.recovery.RecoveryIntent;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ReplicaRecovery;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
@@ -25,17 +28,24 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.recovery.SurvivingReplica;
 import io.quorate.wal.stripe.chunk.NodeChunks;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Serves the {@link RecoveryProtocol}. Every node does, because the need for it cannot be foreseen. */
 public final class RecoveryOperations implements NodeModule {
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Longer than the longest pause between two attempts to exchange addresses with a node that is down. */
+    private static final Duration SETTLING = Duration.ofSeconds(10);
 
     @FunctionalInterface
     private interface Handler {
@@ -45,6 +55,7 @@ public final class RecoveryOperations implements NodeModule {
     private final NodeChunks chunks;
     private ModuleContext node;
     private ReplicaRecovery replicas;
+    private long settledAtNanos;
 
     /** The run that declared itself last since this node started; guarded by this. */
     private Optional<String> latestRun = Optional.empty();
@@ -57,6 +68,9 @@ public final class RecoveryOperations implements NodeModule {
     public void start(ModuleContext context) {
         node = context;
         replicas = new ReplicaRecovery(node.shards());
+        boolean restarted = node.shards().addresses().peers().size() > 1
+                || !node.shards().all().isEmpty();
+        settledAtNanos = System.nanoTime() + (restarted ? SETTLING.toNanos() : 0);
         node.serveRead(RecoveryProtocol.INVENTORY, arguments -> run(this::inventory, arguments));
         Map.<String, Handler>of(
                         RecoveryProtocol.DECLARE,
@@ -70,7 +84,10 @@ public final class RecoveryOperations implements NodeModule {
                         RecoveryProtocol.ADOPT,
                         (arguments, answer) -> metadata().adopt(arguments),
                         RecoveryProtocol.REMOVE,
-                        (arguments, answer) -> metadata().remove(RecoveryProtocol.peerIds(arguments.path("lost"))),
+                        (arguments, answer) -> metadata()
+                                .remove(
+                                        RecoveryProtocol.peerIds(arguments.path("lost")),
+                                        RecoveryProtocol.list(arguments.path("nodes"), DescriptorJson::readPeer)),
                         RecoveryProtocol.FINISH,
                         (arguments, answer) -> finish(arguments))
                 .forEach((name, handler) -> node.serveChange(name, arguments -> run(handler, arguments)));
@@ -110,10 +127,11 @@ public final class RecoveryOperations implements NodeModule {
 
     private void inventory(JsonNode arguments, ObjectNode answer) throws IOException {
         List<String> lost = RecoveryProtocol.list(arguments.path("lost"), JsonNode::asText);
-        Set<PeerId> fenced = replicas.file().lost();
+        Set<PeerId> fenced = fenced();
         List<SurvivingReplica> all = replicas.replicas();
-        Set<Peer> suspects = all.stream()
-                .flatMap(replica -> replica.members().stream())
+        NodeKnowledge knowledge = knowledge(all);
+        Set<Peer> suspects = Stream.concat(
+                        knowledge.contacts().stream(), all.stream().flatMap(replica -> replica.members().stream()))
                 .filter(peer -> lost.contains(peer.id().node().value()) && !fenced.contains(peer.id()))
                 .collect(Collectors.toSet());
         boolean hasMetadata = all.stream()
@@ -125,9 +143,36 @@ public final class RecoveryOperations implements NodeModule {
                                 documents(state, NodeRecord.PREFIX, NodeRecord::read),
                                 documents(state, ShardRecord.PREFIX, ShardRecord::read)))
                 : NodeInventory.Records.NONE;
-        answer.setAll(
-                new NodeInventory(all, replicas.rosters(), records, fenced, replicas.reachable(suspects), intent())
-                        .write());
+        answer.setAll(new NodeInventory(
+                        all,
+                        replicas.rosters(),
+                        records,
+                        fenced,
+                        replicas.reachable(suspects),
+                        intent(),
+                        Optional.of(knowledge))
+                .write());
+    }
+
+    /** A node that joined after a recovery knows of it only from the facts. */
+    private Set<PeerId> fenced() {
+        Set<PeerId> fenced = new HashSet<>(replicas.file().lost());
+        fenced.addAll(node.shards().authority().facts().lost());
+        return fenced;
+    }
+
+    private NodeKnowledge knowledge(List<SurvivingReplica> all) {
+        ShardHost host = node.shards();
+        List<SkipRecord> skips = all.stream()
+                .map(SurvivingReplica::shard)
+                .flatMap(shard -> host.entryMarks(shard.groupId()).stream().map(mark -> SkipRecord.of(shard, mark)))
+                .toList();
+        return new NodeKnowledge(
+                host.addresses().peers(),
+                host.addresses().removed(),
+                host.authority().facts(),
+                skips,
+                Duration.ofNanos(Math.max(0, settledAtNanos - System.nanoTime())));
     }
 
     private static <T> List<T> documents(StateView state, String prefix, Function<ObjectNode, T> reader) {
@@ -140,9 +185,7 @@ public final class RecoveryOperations implements NodeModule {
         RecoveryIntent wanted = RecoveryIntent.read(arguments.path("intent"));
         RecoveryIntent stored = intent();
         if (lost.contains(node.self())
-                || wanted.survivors().stream()
-                        .map(Peer::id)
-                        .anyMatch(replicas.file().lost()::contains)) {
+                || wanted.survivors().stream().map(Peer::id).anyMatch(fenced()::contains)) {
             throw new AdminException(
                     "REFUSED",
                     "node " + node.self().node() + " refuses a recovery in which a node is both lost and a survivor");
@@ -162,7 +205,7 @@ public final class RecoveryOperations implements NodeModule {
 
     private synchronized void finish(JsonNode arguments) throws IOException {
         if (intent().equals(RecoveryIntent.read(arguments.path("intent")))) {
-            replicas.file().write(Set.of(), "");
+            replicas.finish(intent().shards());
         }
     }
 
@@ -191,16 +234,27 @@ public final class RecoveryOperations implements NodeModule {
     }
 
     private synchronized void begin(JsonNode arguments) throws IOException {
-        replicas.begin(toBootstrap(arguments));
+        ShardDescriptor next = toBootstrap(arguments);
+        if (intent().beginsEmpty(next)) {
+            replicas.beginEmpty(next);
+        } else {
+            replicas.begin(next);
+        }
     }
 
     private synchronized void seal(JsonNode arguments, ObjectNode answer) throws IOException {
         replicas.seal(toBootstrap(arguments), RecoveryProtocol.list(arguments.path("others"), JsonNode::asText))
-                .ifPresent(state -> answer.put("lsn", state.last().value()).put("unused", state.unusedEntries()));
+                .ifPresent(state -> answer.put("lsn", state.last().value())
+                        .put("index", state.index())
+                        .put("unused", state.unusedEntries()));
     }
 
     private synchronized void setAside(JsonNode arguments, ObjectNode answer) throws IOException {
         ShardDescriptor next = declared(arguments, source -> true);
+        if (arguments.path("merged").asBoolean(true)) {
+            JsonNode index = arguments.path("index");
+            replicas.noteMerged(next, index.isNumber() ? OptionalLong.of(index.asLong()) : OptionalLong.empty());
+        }
         answer.put(
                 "files",
                 chunks.setAsideAfter(

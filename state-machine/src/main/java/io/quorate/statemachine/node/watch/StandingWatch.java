@@ -60,7 +60,7 @@ public final class StandingWatch {
     public Optional<String> look(ClusterId cluster, ShardHost host) {
         ClusterFacts facts = host.authority().facts();
         if (!facts.removed().contains(self) || facts.lost().contains(self)) {
-            return askIfAlone(cluster, host.all());
+            return askIfAlone(cluster, host.all(), facts.lost());
         }
         // The first poll passes, so that the command that removed a running node can tell it so itself.
         boolean due = knowsRemoval && host.authority().isSettled();
@@ -69,7 +69,7 @@ public final class StandingWatch {
     }
 
     /** Finds a copy, and a removal by nodes whose release spreads no facts. */
-    private Optional<String> askIfAlone(ClusterId cluster, Collection<HostedShard> shards) {
+    private Optional<String> askIfAlone(ClusterId cluster, Collection<HostedShard> shards, Set<PeerId> lost) {
         if (shards.isEmpty() || shards.stream().anyMatch(shard -> hearsOfALeader(shard.status()))) {
             nextQuestion = Optional.empty();
             return Optional.empty();
@@ -81,7 +81,7 @@ public final class StandingWatch {
             return Optional.empty();
         }
         List<String> neighbours = neighbours(shards);
-        Optional<String> dismissal = neighbours.isEmpty() ? Optional.empty() : ask(cluster, neighbours);
+        Optional<String> dismissal = neighbours.isEmpty() ? Optional.empty() : ask(cluster, neighbours, lost);
         nextQuestion = Optional.of(nanoTime.getAsLong() + PAUSE.toNanos());
         return dismissal;
     }
@@ -103,10 +103,11 @@ public final class StandingWatch {
                 && status.peers().stream().map(Peer::id).anyMatch(self::equals);
     }
 
-    private Optional<String> ask(ClusterId cluster, List<String> neighbours) {
+    private Optional<String> ask(ClusterId cluster, List<String> neighbours, Set<PeerId> lost) {
         try (ClusterCalls calls =
                 new ClusterCalls(neighbours, tls, PATIENCE, PATIENCE, line -> log.debug("[{}] {}", self, line))) {
             calls.binding().bind(cluster); // a former neighbour's address may be that of another cluster by now
+            calls.ignoreLost(lost);
             JsonNode standing = calls.onLeader(
                     MetadataShard.ID,
                     "nodes.standing",

@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.address;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,5 +90,21 @@ public final class AddressBook {
                 .map(AddressClaim::address)
                 .filter(address -> !address.isEmpty())
                 .toList();
+    }
+
+    /** Returns the peers that are not known to be removed. Their roles mean nothing. */
+    public List<Peer> peers() {
+        return claims.values().stream()
+                .filter(claim -> !claim.isRemoved())
+                .map(claim -> new Peer(claim.peer(), claim.address(), Role.VOTER))
+                .toList();
+    }
+
+    /** Returns the peers that were removed from the cluster. */
+    public Set<PeerId> removed() {
+        return claims.values().stream()
+                .filter(AddressClaim::isRemoved)
+                .map(AddressClaim::peer)
+                .collect(Collectors.toSet());
     }
 }

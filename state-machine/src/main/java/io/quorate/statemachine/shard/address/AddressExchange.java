@@ -78,6 +78,11 @@ public final class AddressExchange implements AutoCloseable {
 
         boolean isRefused();
 
+        /** Returns true if a recovery has declared the peer lost. Its table is ignored, because it may list survivors as removed. */
+        default boolean isLost(PeerId peer) {
+            return false;
+        }
+
         /** Runs every second on the exchange's thread, with the last addresses of the removed nodes. */
         default void tick(List<String> former) {}
 
@@ -271,6 +276,9 @@ public final class AddressExchange implements AutoCloseable {
     }
 
     private void learn(AddressTable table) {
+        if (owner.isLost(table.own().peer())) {
+            return;
+        }
         List<AddressClaim> news = Stream.concat(Stream.of(table.own()), table.others().stream())
                 .filter(claim -> !claim.peer().equals(self) && book.isNews(claim))
                 .toList();

@@ -5,6 +5,7 @@ import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusEngine;
+import io.quorate.wal.engine.ConsensusGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,13 +19,17 @@ import org.slf4j.LoggerFactory;
  *
  * @param contacts the addresses of the nodes that this one knows
  */
-record LastCopies(
-        HostSettings settings, HostDirectory directory, RecoveryFile recovery, Supplier<List<String>> contacts) {
+record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<String>> contacts) {
     private static final Logger log = LoggerFactory.getLogger(LastCopies.class);
 
-    /** Returns true if the replica's log went into a later generation, because this node is a survivor of the running recovery. */
-    boolean isMergedInto(ShardDescriptor replica, Generation later) {
-        return !recovery.plan().isEmpty() && replica.generation().created().equals(later.created());
+    /** Returns true if a recovery has merged the replica's whole log into a later generation. That cannot be told of a closed replica. */
+    boolean isMergedInto(ShardReplica replica, Generation later) throws IOException {
+        return replica.group().status() != ConsensusGroup.Status.CLOSED
+                && new MergedLogs(settings.dataDirectory())
+                        .covers(
+                                replica.descriptor().groupId(),
+                                later,
+                                replica.group().salvage().extent());
     }
 
     /** Copies a closed replica durably. The caller may delete it only if this returns. */

@@ -185,6 +185,10 @@ public final class NodeAuthority {
                         + stale.failureOf(replica).map(why -> ": " + why).orElse(""));
             }
         }
+        if (!host.soleProcess().recovery().plan().isEmpty()) {
+            problems.add("a recovery has not finished on " + self.node()
+                    + "; unless it is running, repeat 'quorate recover' with the same lost nodes");
+        }
         exchange.rivals()
                 .forEach(
                         peer -> problems.add(

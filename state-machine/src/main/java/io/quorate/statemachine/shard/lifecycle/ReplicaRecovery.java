@@ -39,6 +39,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -83,10 +84,12 @@ public final class ReplicaRecovery {
 
     private final ShardHost host;
     private final SurvivorLogs logs;
+    private final MergedLogs mergedLogs;
 
     /** Begins to answer other survivors' reads of this node's logs. */
     public ReplicaRecovery(ShardHost host) {
         this.host = host;
+        this.mergedLogs = new MergedLogs(host.settings().dataDirectory());
         PeerTransport transport = host.transportOf("recovery");
         this.logs = new SurvivorLogs(
                 transport, host.lives().served(), host.executors().readers());
@@ -246,6 +249,43 @@ public final class ReplicaRecovery {
         }
         host.found(next, sealed);
         host.leadFirst(next.groupId());
+    }
+
+    /** Bootstraps a generation without any state; may be repeated. */
+    public synchronized void beginEmpty(ShardDescriptor next) throws IOException {
+        host.found(next, Optional.empty());
+        host.leadFirst(next.groupId());
+    }
+
+    /**
+     * Records that this node's log went into the next generation, which may then replace it.
+     *
+     * @param index the end of the merged log. Release 0.2 does not report it, and merges the open logs of the preceding generation
+     */
+    public synchronized void noteMerged(ShardDescriptor next, OptionalLong index) throws IOException {
+        if (isOpen(next.shard())
+                && host.find(next.shard()).orElse(null) instanceof ShardReplica old
+                && (index.isPresent()
+                        || old.descriptor().generation().recovered().equals(next.generation()))) {
+            mergedLogs.record(
+                    old.descriptor().groupId(),
+                    next.generation(),
+                    index.orElse(old.group().salvage().extent().last()));
+        }
+    }
+
+    /** Deletes or sets aside the replicas that these generations have replaced, and forgets the plan; may be repeated. */
+    public synchronized void finish(List<ShardDescriptor> rebuilt) throws IOException {
+        for (ShardDescriptor next : rebuilt) {
+            synchronized (
+                    host.lives()) { // The node must not join the new generation between the check and the removal.
+                if (!hasBegun(next)) {
+                    host.lives().remove(next.shard(), next.generation());
+                }
+            }
+        }
+        mergedLogs.clear();
+        file().write(Set.of(), "");
     }
 
     private boolean hasBegun(ShardDescriptor next) {

@@ -107,7 +107,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 directory,
                 new AdmittedGroups(this::checkNotRefused, engines::of),
                 preloads,
-                new LastCopies(settings, directory, recovery, this::contacts),
+                new LastCopies(settings, directory, this::contacts),
                 this::serve);
         this.authority = new NodeAuthority(this);
         this.alone = new SoleProcess(

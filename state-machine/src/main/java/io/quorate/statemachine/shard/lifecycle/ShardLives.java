@@ -381,7 +381,10 @@ final class ShardLives {
     /** Removes a replica. If it is of an earlier generation, no operator has asked for that, so its writes are kept. */
     private void supersede(ShardFile file, Generation by) throws IOException {
         ShardDescriptor old = file.descriptor();
-        if (old.generation().equals(by) || old.shard().equals(ShardId.METADATA) || copies.isMergedInto(old, by)) {
+        Optional<Served> open = served.find(old.groupId());
+        if (old.generation().equals(by)
+                || old.shard().equals(ShardId.METADATA)
+                || open.isPresent() && copies.isMergedInto(open.get().shard(), by)) {
             remove(file);
         } else {
             setAside(

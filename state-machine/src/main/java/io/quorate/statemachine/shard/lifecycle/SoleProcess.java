@@ -8,6 +8,7 @@ import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.IdentityWatch;
 import io.quorate.statemachine.shard.peer.PeerMessage;
 import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.PeerTransport;
 import java.io.IOException;
@@ -60,7 +61,7 @@ final class SoleProcess implements AddressExchange.Owner {
         this.recovery = recovery;
         this.lives = lives;
         this.peers = peers;
-        this.identity = new IdentityWatch(config.self(), new SecureRandom().nextLong(), this::members, peers);
+        this.identity = new IdentityWatch(config.self(), new SecureRandom().nextLong(), this::survivingMembers, peers);
         this.addresses = addresses;
         this.exchange = config.exchange()
                 .map(settings -> new AddressExchange(
@@ -120,6 +121,16 @@ final class SoleProcess implements AddressExchange.Owner {
                 .multiMaster()
                 .forEach(replica -> members.addAll(replica.status().peers()));
         return members;
+    }
+
+    /** A lost peer is not greeted: after a recovery of its own, it would answer that this node is the lost one. */
+    private Collection<Peer> survivingMembers() {
+        return members().stream().filter(member -> !isLost(member.id())).toList();
+    }
+
+    @Override
+    public boolean isLost(PeerId peer) {
+        return authority.facts().lost().contains(peer);
     }
 
     /** Greets the members of all shards here every few seconds from now on. */

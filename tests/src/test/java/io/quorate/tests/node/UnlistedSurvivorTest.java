@@ -1,0 +1,222 @@
+package io.quorate.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.recovery.ClusterRecovery;
+import io.quorate.failover.recovery.RecoveryResult;
+import io.quorate.failover.recovery.plan.ShardRecovery;
+import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.recovery.RecoveryIntent;
+import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.shard.apply.SkipMark;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The seed of a recovery has old metadata, or none. */
+@Tag("integration")
+class UnlistedSurvivorTest {
+    @TempDir
+    private Path directory;
+
+    private LossScenario cluster;
+
+    @AfterEach
+    void stop() throws IOException {
+        cluster.close();
+    }
+
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await().atMost(Nodes.PATIENCE).until(condition);
+    }
+
+    private RecoveryResult recoverFrom(String seed, String lost, Consumer<String> progress) {
+        try (ClusterAdmin admin =
+                new ClusterAdmin(List.of(cluster.nodes.address(seed)), Optional.empty(), Nodes.PATIENCE, line -> {})) {
+            ClusterRecovery recovery = new ClusterRecovery(admin, progress);
+            return recovery.recover(recovery.plan(Set.copyOf(LossScenario.ids(lost))));
+        }
+    }
+
+    private List<String> setAsideOn(String node) {
+        return new SetAsideDirectory(directory.resolve(node))
+                .manifests().stream()
+                        .map(manifest -> manifest.replica().shard().name())
+                        .toList();
+    }
+
+    @Test
+    void aNodeThatJoinedWhileTheSeedWasDownSuppliesItsWrites() throws IOException {
+        cluster = new LossScenario(directory, "n2 n3 n1");
+        ShardId raft = cluster.create("raft", Consensus.RAFT, "n2 n3 n1");
+        ShardId paxos = cluster.create("paxos", LossScenario.PAXOS, "n2 n3 n1");
+        cluster.put(raft, 0, 1, "n1");
+        cluster.put(paxos, 0, 1, "n1");
+        cluster.stop("n1");
+        cluster.start("n4");
+        for (ShardId shard : List.of(raft, paxos)) {
+            cluster.admin.addPeer(shard, cluster.nodes.address("n4"), true);
+            cluster.put(shard, 1, 2, "n4");
+        }
+        cluster.stop("n2 n3");
+        cluster.start("n1");
+
+        assertThat(recoverFrom("n1", "n2 n3", step -> {}).failures()).isEmpty();
+
+        for (ShardId shard : List.of(raft, paxos)) {
+            cluster.assertHas(shard, 2);
+            assertThat(cluster.members(shard)).isEqualTo("{n1=VOTER, n4=VOTER}");
+        }
+        assertThat(setAsideOn("n1")).isEmpty();
+        assertThat(setAsideOn("n4")).isEmpty();
+    }
+
+    @Test
+    void aLogThatWasNotMergedOrHasGrownSinceIsSetAside() throws IOException {
+        cluster = new LossScenario(directory, "n1");
+        ShardId grown = cluster.create("grown", Consensus.RAFT, "n1");
+        ShardId unread = cluster.create("unread", LossScenario.PAXOS, "n1");
+        ShardId merged = cluster.create("merged", LossScenario.PAXOS, "n1");
+        List<ShardId> all = List.of(grown, unread, merged);
+        all.forEach(shard -> cluster.put(shard, 0, 1, "n1"));
+        List<ShardDescriptor> next = all.stream()
+                .map(cluster.admin::find)
+                .map(old -> new ShardDescriptor(
+                                old.cluster(),
+                                old.shard(),
+                                old.generation().recovered(),
+                                old.application(),
+                                old.peers())
+                        .withConsensus(old.consensus()))
+                .toList();
+        ObjectNode run = ClusterCalls.none()
+                .put("run", "test")
+                .set("intent", new RecoveryIntent(next.get(0).peers(), next, false).write());
+        call("n1", RecoveryProtocol.DECLARE, run);
+        for (ShardDescriptor shard : next) {
+            run.set("next", DescriptorJson.write(shard));
+            run.setAll((ObjectNode) call("n1", RecoveryProtocol.SEAL, run));
+            call(
+                    "n1",
+                    RecoveryProtocol.SET_ASIDE,
+                    run.put("merged", !shard.shard().equals(unread)));
+        }
+        cluster.put(grown, 1, 2, "n1");
+
+        call("n1", RecoveryProtocol.FINISH, run);
+
+        assertThat(setAsideOn("n1")).containsExactlyInAnyOrder("grown", "unread");
+        assertThat(cluster.host("n1").find(merged)).isEmpty();
+    }
+
+    private JsonNode call(String node, String operation, ObjectNode arguments) {
+        return NodeModules.calls(cluster.admin).call(cluster.nodes.address(node), operation, arguments, Nodes.PATIENCE);
+    }
+
+    @Test
+    void lostMetadataIsRebuiltThroughASeedWithoutShards() throws IOException {
+        cluster = new LossScenario(directory, "n1");
+        cluster.admin.addNode(cluster.nodes.start("n2"));
+        cluster.admin.addNode(cluster.nodes.start("n3"));
+        ShardId raft = cluster.create("raft", Consensus.RAFT, "n2");
+        List<ShardId> kept = List.of(
+                raft,
+                cluster.create("paxos", LossScenario.PAXOS, "n2 n1"),
+                cluster.create("gossip", Consensus.GOSSIP, "n2"));
+        ShardId gone = cluster.create("gone", Consensus.RAFT, "n1");
+        kept.forEach(shard -> cluster.put(shard, 0, 1, "n2"));
+        UUID group = cluster.admin.find(raft).groupId();
+        SkipMark skipped = new SkipMark(new Lsn(1000), 1, SkipMark.State.SKIPPED, 7);
+        cluster.host("n2").shards().settleEntry(group, skipped);
+        ShardHost seed = cluster.host("n3").shards();
+        await(() -> seed.addresses().peers().size() == 3
+                && seed.authority().membersOf(gone).peers().size() == 1);
+        cluster.stop("n1");
+
+        RecoveryResult result = recoverFrom("n3", "n1", step -> {
+            if (step.startsWith("recording")) {
+                assertUnfinished(cluster.host("n2").shards());
+            }
+        });
+
+        assertThat(result.failures()).isEmpty();
+        assertThat(result.plan().shards(Treatment.NO_SURVIVOR))
+                .extracting(ShardRecovery::name)
+                .containsExactly(gone);
+        try (ClusterAdmin admin = cluster.nodes.admin()) {
+            admin.removeShard(gone);
+            admin.createShard(gone, KvApplication.NAME, List.of(), 2, LossScenario.PAXOS);
+            kept.forEach(shard -> admin.addPeer(shard, cluster.nodes.address("n3"), true));
+        }
+        assertThat(seed.entryMarks(group)).containsExactly(skipped);
+        assertThat(seed.authority().problems()).isEmpty();
+        letTheLostMetadataRemove(raft);
+        try (QuorateClient client = cluster.nodes.client()) {
+            assertThat(kept).allMatch(shard -> KvClient.of(client.shard(shard))
+                    .get(Bytes.utf8("k0"))
+                    .isPresent());
+        }
+    }
+
+    private static void assertUnfinished(ShardHost host) {
+        assertThat(host.authority().problems()).anyMatch(problem -> problem.contains("has not finished"));
+        MetadataShard metadata = new MetadataShard(host.find(ShardId.METADATA).orElseThrow());
+        Awaitility.await().atMost(Nodes.PATIENCE).untilAsserted(() -> assertThatThrownBy(
+                        metadata::groups, "no sweep of chunks yet")
+                .hasMessageContaining("may lack shards"));
+    }
+
+    private void letTheLostMetadataRemove(ShardId shard) throws IOException {
+        ObjectNode descriptor = DescriptorJson.write(
+                cluster.host("n2").find(shard).orElseThrow().descriptor());
+        cluster.stop("n2 n3");
+        cluster.start("n1");
+        try (ClusterAdmin admin = cluster.nodes.admin()) {
+            ClusterCalls calls = NodeModules.calls(admin);
+            calls.onLeader(
+                    ShardId.METADATA,
+                    "shards.remove",
+                    ClusterCalls.none().put("shard", shard.value()),
+                    calls.deadline());
+        }
+        cluster.start("n2 n3");
+        PeerId lost = cluster.nodes.node("n1").identity().peer();
+        await(() -> cluster.host("n1").shards().authority().facts().lost().contains(lost));
+        try (AdminClient delayed = new AdminClient(Optional.empty())) {
+            delayed.sendAs(lost);
+            assertThatThrownBy(
+                            () -> delayed.call(cluster.nodes.address("n2"), "shard.close", descriptor, Nodes.PATIENCE))
+                    .hasMessageContaining("declared lost");
+        }
+    }
+}
