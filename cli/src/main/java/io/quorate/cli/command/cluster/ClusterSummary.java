@@ -247,12 +247,6 @@ record ClusterSummary(
             problems.addAll(astray);
             SetAsideReplica.finding(SetAsideReplica.in(look.nodes())).ifPresent(problems::add);
             problems.addAll(NewestGenerations.problemsIn(look.nodes()));
-            replicas.forEach((shard, all) -> RivalReplicas.among(
-                            shard,
-                            all,
-                            records.getOrDefault(shard, MissingNode.getInstance())
-                                    .path("descriptor"))
-                    .ifPresent(problems::add));
             UnnoticedMoves.in(look.nodes()).ifPresent(problems::add);
             Map<String, List<String>> reasons = new TreeMap<>();
             for (ShardCondition shard : shards) {
@@ -267,6 +261,12 @@ record ClusterSummary(
             if (!ofReplicas.isEmpty()) {
                 problems.add(names(ofReplicas));
             }
+            replicas.forEach((shard, all) -> RivalReplicas.among(
+                            shard,
+                            all,
+                            records.getOrDefault(shard, MissingNode.getInstance())
+                                    .path("descriptor"))
+                    .ifPresent(problems::add));
             List<String> unopened = unopened(shards);
             if (!unopened.isEmpty()) {
                 problems.add(names(unopened));
