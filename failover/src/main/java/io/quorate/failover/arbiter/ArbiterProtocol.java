@@ -94,7 +94,7 @@ public final class ArbiterProtocol {
                     case MISSING ->
                         site.equals("arbiter")
                                 ? " has lost its record of this shard; run 'quorate standby arbiter set' again"
-                                : " does not know this arbiter: it was promoted or created again";
+                                : " does not know this arbiter: it was promoted or created again; if it is a standby, run 'quorate standby arbiter set' again";
                 };
     }
 

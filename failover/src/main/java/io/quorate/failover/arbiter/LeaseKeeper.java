@@ -7,7 +7,10 @@ import io.quorate.failover.arbiter.core.LeaseTiming;
 import io.quorate.failover.arbiter.core.PrimaryBeat;
 import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.wal.ship.ShardGuard;
+import io.quorate.wal.slot.Slot;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -31,6 +34,15 @@ final class LeaseKeeper implements GuardDuty {
         this.renewals = List.of(
                 renewal("arbiter", arbiter, ArbiterProtocol.RECORD_POLL),
                 renewal("standby", standby, ArbiterProtocol.STANDBY_POLL));
+        shard.fencing().cover(terms.guard(), this::leadsToStandby);
+    }
+
+    private boolean leadsToStandby(Slot slot) {
+        ShipTarget target = ShipTarget.parse(slot.target());
+        return slot.name().equals(terms.slot())
+                || target.shard().orElse(shard.name()).equals(terms.standby().shard())
+                        && !Collections.disjoint(
+                                target.addresses(), terms.standby().addresses());
     }
 
     private PacedTask renewal(String site, SiteLink link, String operation) {

@@ -8,6 +8,7 @@ import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.NewestGenerations;
+import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -61,6 +62,10 @@ final class NodeReports {
 
     List<SetAsideReplica> setAside() {
         return SetAsideReplica.in(statuses.values());
+    }
+
+    List<String> lapses() {
+        return ProtectionLapses.in(statuses.values());
     }
 
     private static boolean isRemoved(JsonNode record) {

@@ -197,6 +197,7 @@ final class TopologyAssembly {
                 .filter(node -> node.health() != Health.HEALTHY)
                 .forEach(node -> problems.add("node " + node.name() + ": " + node.reason()));
         problems.addAll(reports.stale());
+        problems.addAll(reports.lapses());
         SetAsideReplica.finding(reports.setAside()).ifPresent(problems::add);
         List<ShardView> active = shards.stream()
                 .filter(shard -> shard.lifecycle() == ShardRecord.State.ACTIVE)

@@ -2,9 +2,11 @@ package io.quorate.statemachine.host;
 
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.ship.ShardGuard;
+import io.quorate.wal.slot.Slot;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** What a replica offers to the module that manages its {@link ShardGuard}. Thread-safe. API: internal. */
 public interface ShardFencing {
@@ -25,4 +27,13 @@ public interface ShardFencing {
 
     /** Sets the gauge of what stands in the way of an automatic promotion. */
     void reportProblems(int count);
+
+    /** Returns the count that was reported last. */
+    int problems();
+
+    /** Says which slots lead to the standby of a primary's guard, whose terms the shard cannot read. */
+    void cover(ShardGuard guard, Predicate<Slot> slots);
+
+    /** Returns whether a slot leads to the standby of this guard; empty until {@link #cover} was called for the guard. */
+    Optional<Boolean> covers(ShardGuard guard, Slot slot);
 }

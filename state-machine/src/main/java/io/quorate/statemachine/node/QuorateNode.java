@@ -18,11 +18,13 @@ import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.ModuleHost;
 import io.quorate.statemachine.node.ops.NodeOperations;
 import io.quorate.statemachine.node.ops.PreloadOperations;
+import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.node.ops.RecoveryOperations;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.node.watch.AddressRecords;
 import io.quorate.statemachine.node.watch.CertificateWatch;
 import io.quorate.statemachine.node.watch.ChunkHosts;
+import io.quorate.statemachine.node.watch.EndedArchives;
 import io.quorate.statemachine.node.watch.MembershipWatch;
 import io.quorate.statemachine.node.watch.SalvageReports;
 import io.quorate.statemachine.node.watch.StandbyTakeover;
@@ -92,6 +94,7 @@ public final class QuorateNode implements AutoCloseable {
     private final NodeOperations operations;
     private final ModuleHost modules;
     private final SalvageReports salvage;
+    private final EndedArchives endedArchives;
     private final AdminClient nodes;
     private final ShardReconciler reconciler;
     private final AddressRecords addressRecords = new AddressRecords();
@@ -216,6 +219,8 @@ public final class QuorateNode implements AutoCloseable {
         SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
         new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
         this.salvage = new SalvageReports(setAside, config.address(), config.seeds(), config.tls());
+        new ProtectionLapses(new Self()).addTo(operations);
+        this.endedArchives = new EndedArchives(config.address(), config.tls());
         this.modules = new ModuleHost(
                 new Self(),
                 operations,
@@ -493,6 +498,7 @@ public final class QuorateNode implements AutoCloseable {
 
     private void ship() {
         shippers.look(shards());
+        host().ifPresent(served -> endedArchives.poll(identity().cluster().orElseThrow(), served.shards()));
     }
 
     private void watch() {

@@ -1,10 +1,16 @@
 package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.topology.Generation;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShipAnswer;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -34,14 +40,34 @@ final class PromotionWatch implements Runnable, SlotSender {
     /** A standby that went on by itself has taken this shard's place: what is written here from now on would be lost. */
     static void fenceIfPromoted(SlotSource source, ShipAnswer answer) {
         Standing own = source.shard().shipping().standing();
-        if (own.history().isContinuedBy(answer.history())
-                && (!own.standby() || own.fork().isEmpty())) {
+        Optional<LogHistory> successor = Optional.of(answer.history())
+                .filter(own.history()::isContinuedBy)
+                .or(() -> own.history().overtakenBy(answer.history(), recoveries(source, own.history())));
+        if (successor.isPresent() && (!own.standby() || own.fork().isEmpty())) {
             log.warn("[{}] the standby was promoted: this shard takes no more appends", source.name());
-            source.shard()
-                    .shipping()
-                    .demote(Optional.of(answer.history()), ShipWindow.PATIENCE)
-                    .join();
+            source.shard().shipping().demote(successor, ShipWindow.PATIENCE).join();
         }
+    }
+
+    /**
+     * Returns the groups in which the shard continued as a primary. That leaves out a group that was recovered as a standby and then
+     * promoted, because its timeline is the first one of this shard.
+     */
+    private static Set<UUID> recoveries(SlotSource source, LogHistory history) {
+        ShardDescriptor shard = source.shard().descriptor();
+        Set<UUID> own = new HashSet<>();
+        for (Generation at = shard.generation().created(); at.compareTo(shard.generation()) <= 0; at = at.recovered()) {
+            own.add(ShardDescriptor.groupId(shard.cluster(), shard.shard(), at));
+        }
+        Set<UUID> recoveries = new HashSet<>();
+        for (int i = 1; i < history.life(); i++) {
+            UUID before = history.lives().get(i - 1).group();
+            UUID group = history.lives().get(i).group();
+            if (own.contains(before) && own.contains(group) && !group.equals(before)) {
+                recoveries.add(group);
+            }
+        }
+        return recoveries;
     }
 
     @Override

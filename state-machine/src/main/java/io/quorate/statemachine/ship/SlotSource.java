@@ -16,6 +16,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.ship.Compression;
+import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.slot.Slot;
@@ -100,6 +101,24 @@ record SlotSource(HostedShard shard, String slot, String target) {
             throw new StandbyLostException("entry " + lsn + " is not applied here yet");
         }
         return isActive();
+    }
+
+    /** Returns whether the shard has an arbiter for this slot's standby. */
+    boolean isGuarded() {
+        ShardGuard guard = shard.shipping().standing().guard();
+        return guard.needsLease()
+                && current()
+                        .flatMap(now -> shard.shipping().fencing().covers(guard, now))
+                        .orElseThrow(
+                                () -> new StandbyLostException("this node has not read the terms of the arbiter yet"));
+    }
+
+    /** Returns the slot as it is now, unless it was dropped. */
+    Optional<Slot> current() {
+        return shard.slots().stream()
+                .map(SlotStatus::slot)
+                .filter(now -> now.name().equals(slot) && now.target().equals(target))
+                .findAny();
     }
 
     private boolean isActive() {

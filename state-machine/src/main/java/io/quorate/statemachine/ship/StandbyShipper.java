@@ -14,6 +14,7 @@ import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ForkSearch.Match;
+import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedState;
@@ -174,6 +175,9 @@ final class StandbyShipper implements Runnable, SlotSender {
         Duration after = Duration.ofNanos(System.nanoTime() - begin);
         compareLast(new ShipWindow(link, (answer, took) -> {}, Optional.of(() -> ping(address))), start.applied());
         requireSameLast(greeting, start);
+        if (start.applied().value() == 0 && source.isGuarded()) {
+            banPromotion(greeting);
+        }
         heard(start, after);
         if (failures == 0) {
             log.info(
@@ -185,6 +189,16 @@ final class StandbyShipper implements Runnable, SlotSender {
         }
         send(new ShipWindow(link, this::taken, Optional.of(() -> ping(address))), start);
         return Optional.empty();
+    }
+
+    /** An empty standby does not know that this primary may hold a lease, and would let itself be promoted beside it. */
+    private void banPromotion(ShipWindow window) {
+        ShipAnswer answer = window.ask(request(EntryKind.GUARD, ShardGuard.BAN.encode()));
+        if (answer.refusal().isPresent()) {
+            throw new StandbyLostException(
+                    "the new standby cannot be told of the arbiter (" + answer.message()
+                            + "); if that lasts, run 'quorate standby arbiter remove', and set it again after the standby has caught up");
+        }
     }
 
     private void ping(String address) {

@@ -298,7 +298,7 @@ public final class FollowedLog {
         if (guard.equals(ShardGuard.IN_DOUBT)) {
             return Optional.of(new Rejected(
                     RejectReason.INVALID,
-                    "this standby was recovered and has lost its arbiter; make sure that its primary is down or demoted,"
+                    "this standby was recovered or created again, and has lost its arbiter; make sure that its primary is down or demoted,"
                             + " and first run 'quorate standby arbiter remove' here"));
         }
         if (guard.forbidsPromotion()) {

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -96,6 +97,25 @@ public record LogHistory(List<LogLife> lives) {
                 && other.life() > life()
                 && other.lives.subList(0, life()).equals(lives)
                 && !other.lives.get(life()).besides();
+    }
+
+    /**
+     * Returns a continuation of this history if another log took its place while this one only went through recoveries. The two have
+     * branched before that continuation begins, so only a comparison of their entries finds the fork.
+     *
+     * @param recoveries the groups that continued this log after lost majorities
+     */
+    public Optional<LogHistory> overtakenBy(LogHistory other, Set<UUID> recoveries) {
+        for (int kept = life() - 1;
+                kept > 0 && recoveries.contains(lives.get(kept).group());
+                kept--) {
+            if (new LogHistory(lives.subList(0, kept)).isContinuedBy(other)
+                    && !recoveries.contains(other.lives.get(kept).group())) {
+                return Optional.of(promoted(
+                        other.lives.get(kept).group(), lives.get(life() - 1).after(), false));
+            }
+        }
+        return Optional.empty();
     }
 
     /** The form that {@link #decode(Bytes)} reads. */

@@ -21,8 +21,11 @@ public record ShardGuard(Restriction restriction, Bytes terms) {
     /** The guard of a shard that has no arbiter. */
     public static final ShardGuard ABSENT = new ShardGuard(Restriction.NONE, Bytes.EMPTY);
 
-    /** The guard of a recovered standby, which may have forgotten its vote. It has no terms, so only an operator can lift it. */
+    /** The guard of a recovered or recreated standby, which may have forgotten its vote. It has no terms, so only an operator can lift it. */
     public static final ShardGuard IN_DOUBT = new ShardGuard(Restriction.NO_PROMOTION, Bytes.EMPTY);
+
+    /** What a guarded primary sends to its standby before anything else, if that is empty and so has lost its vote. */
+    public static final Swap BAN = new Swap(ABSENT, IN_DOUBT);
 
     private static final int VERSION = 1;
 

@@ -7,6 +7,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.cluster.rpc.NewestGenerations;
 import io.quorate.statemachine.node.ClusterLook;
+import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
@@ -245,6 +246,10 @@ record ClusterSummary(
                 problems.add(names(silent) + (silent.size() == 1 ? " does not answer" : " do not answer"));
             }
             problems.addAll(astray);
+            List<String> lapses = ProtectionLapses.in(look.nodes());
+            if (!lapses.isEmpty()) {
+                problems.add(names(lapses));
+            }
             SetAsideReplica.finding(SetAsideReplica.in(look.nodes())).ifPresent(problems::add);
             problems.addAll(NewestGenerations.problemsIn(look.nodes()));
             UnnoticedMoves.in(look.nodes()).ifPresent(problems::add);

@@ -9,6 +9,8 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveCheck;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -169,7 +172,19 @@ public final class ArchiveCommand extends CommandGroup {
             Confirmation.of(output())
                     .require(confirmed, "what shard " + shard() + " is told from now on is not archived");
             SlotCommand command = SlotCommand.of(Operation.DROP, SLOT);
-            JsonNode answer = cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), command));
+            JsonNode answer = cluster().admin(output()::progress, admin -> {
+                boolean ended = LapseNotices.withdraw(admin, shard(), output());
+                try {
+                    return admin.changeSlot(shard(), command);
+                } catch (AdminException e) {
+                    if (ended
+                            && Set.of("REFUSED", "UNKNOWN_SHARD")
+                                    .contains(e.error())) { // The slot went with the role of primary.
+                        return ClusterCalls.none().put("lsn", 0);
+                    }
+                    throw e;
+                }
+            });
             output().print(
                             Map.of("shard", shard().value(), "lsn", answer.path("lsn")),
                             "shard " + shard() + " is archived no more");

@@ -11,9 +11,7 @@ import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
-import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -152,16 +150,7 @@ public final class SalvageCommand extends CommandGroup {
                 throw new CommandFailure(ExitCode.REFUSED, "--save: " + file + " exists, and is not replaced");
             }
             SetAsideReplica replica = source.find(id);
-            Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "salvage", ".partial");
-            try {
-                try (OutputStream bytes = Files.newOutputStream(partial)) {
-                    source.read(replica, bytes);
-                }
-                DurableFiles.syncFile(partial);
-                DurableFiles.move(partial, file.toAbsolutePath());
-            } finally {
-                Files.deleteIfExists(partial);
-            }
+            source.save(replica, file);
             String saved = "saved " + id + " to " + file;
             if (!replica.unread().isEmpty()) {
                 throw new CommandFailure(

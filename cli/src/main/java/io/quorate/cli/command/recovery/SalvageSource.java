@@ -6,15 +6,18 @@ import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ops.RecordJson;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +31,20 @@ sealed interface SalvageSource {
 
     /** Deletes what it can reach of a replica, and returns what is left to do, if anything. */
     Optional<String> discard(SetAsideReplica replica) throws IOException;
+
+    /** Reads a replica into a file, which appears only when it is complete and durable. */
+    default void save(SetAsideReplica replica, Path file) throws IOException {
+        Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "salvage", ".partial");
+        try {
+            try (OutputStream bytes = Files.newOutputStream(partial)) {
+                read(replica, bytes);
+            }
+            DurableFiles.syncFile(partial);
+            DurableFiles.move(partial, file.toAbsolutePath());
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
 
     default SetAsideReplica find(String id) {
         return list().stream()
@@ -86,7 +103,7 @@ sealed interface SalvageSource {
             byte[] bytes;
             SalvageOperations.Page page;
             do {
-                page = SalvageOperations.decode(
+                page = RecordJson.decode(
                         calls.call(
                                 address, SalvageOperations.READ, request(replica, offset), AdminProtocol.MOST_TIMEOUT),
                         SalvageOperations.Page.class);
@@ -116,7 +133,7 @@ sealed interface SalvageSource {
         }
 
         private static ObjectNode request(SetAsideReplica replica, long offset) {
-            return SalvageOperations.encode(new SalvageOperations.Request(replica.id(), offset));
+            return RecordJson.encode(new SalvageOperations.Request(replica.id(), offset));
         }
 
         /** Finds the running node that has a replica. A removed node is known only by its report. */
@@ -132,8 +149,7 @@ sealed interface SalvageSource {
         private String reportedAddress(SetAsideReplica replica) {
             JsonNode report =
                     calls.onLeader(ShardId.METADATA, SalvageOperations.LOCATE, request(replica, 0), calls.deadline());
-            return SalvageOperations.decode(report, SalvageOperations.Report.class)
-                    .address();
+            return RecordJson.decode(report, SalvageOperations.Report.class).address();
         }
 
         private boolean holds(String address, SetAsideReplica replica) {

@@ -338,6 +338,10 @@ public final class StandbyCommand extends CommandGroup {
                 output().progress("shard " + shard()
                         + " has an arbiter, so the promotion waits until no other side holds a lease");
                 arbiters.promote(shard());
+                if (arbiters.status(shard()).isEmpty()) {
+                    output().note(
+                                    "the new primary has no arbiter until you attach a standby and run 'quorate standby arbiter set' here");
+                }
                 arbiters.status(shard()).ifPresent(status -> output().note(StandbyArbiterCommand.describe(status)));
             }
             return admin.promoteStandby(shard());
@@ -366,7 +370,11 @@ public final class StandbyCommand extends CommandGroup {
         @Override
         public void run() {
             Confirmation.of(output()).require(confirmed, "shard " + shard() + " takes no more writes");
-            JsonNode answer = cluster().admin(output()::progress, admin -> admin.demoteShard(shard()));
+            JsonNode answer = cluster().admin(output()::progress, admin -> {
+                JsonNode demoted = admin.demoteShard(shard());
+                LapseNotices.announce(admin, shard(), output());
+                return demoted;
+            });
             output().print(
                             answer,
                             "shard " + shard() + " takes no more writes; its last entry is "

@@ -11,8 +11,15 @@ import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.node.ClusterObjects;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.RecordJson;
+import io.quorate.statemachine.node.ops.SalvageOperations;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.io.DurableFiles;
@@ -24,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -31,6 +39,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -92,9 +101,13 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
         }
         explain(found, Math.min(last, leader.path("fork").asLong()));
         Confirmation.of(output()).require(confirmed, "shard " + shard() + " is made anew as a standby");
-        long saved = save(new Lsn(fork + 1), last);
+        boolean inLog = logReaches(new Lsn(fork + 1));
+        long saved = inLog
+                ? save(new Lsn(fork + 1), last)
+                : saveState(leader.path("address").asText(), last);
         requireUnchanged(last);
-        output().progress(Amount.entries(saved) + " saved to " + file);
+        String what = inLog ? Amount.entries(saved) : "its whole state, " + Amount.of(saved, "line", "lines") + ",";
+        output().progress(what + " saved to " + file);
         List<NodeId> nodes = new ArrayList<>();
         for (JsonNode peer : leader.path("peers")) {
             String node = ShardCondition.nodeOf(peer.path("id").asText());
@@ -107,6 +120,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
         String application = leader.path("application").asText();
         Consensus consensus = DescriptorJson.readConsensus(leader.path("descriptor"));
         cluster().admin(output()::progress, admin -> {
+            LapseNotices.announce(admin, shard(), output());
             admin.removeShard(shard());
             return admin.createStandby(shard(), application, nodes, nodes.size(), consensus);
         });
@@ -122,8 +136,8 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
                                 saved,
                                 "file",
                                 file.toString()),
-                        "shard " + shard() + " is a standby that waits for its primary; " + Amount.entries(saved)
-                                + " behind entry " + fork + " are in " + file);
+                        "shard " + shard() + " is a standby that waits for its primary; " + what
+                                + (inLog ? " behind entry " + fork + " are in " : " is in ") + file);
     }
 
     /** @param expected where the fork is unless the shard was restored from a backup */
@@ -165,11 +179,55 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
         return files;
     }
 
+    private boolean logReaches(Lsn from) {
+        return cluster().admin(trouble -> {}, admin -> {
+            try {
+                admin.tail(shard(), from, Duration.ZERO);
+                return true;
+            } catch (AdminException e) {
+                if (!e.error().equals("TRUNCATED")) {
+                    throw e;
+                }
+                return false;
+            }
+        });
+    }
+
+    /** Saves what 'quorate salvage read' would, and returns the number of lines. */
+    private long saveState(String leader, long last) {
+        if (Files.exists(file)) {
+            throw new CommandFailure(ExitCode.USAGE, file + " exists already; nothing was changed");
+        }
+        output().note("the log does not reach back to the fork, so all keys of the shard are saved");
+        return cluster().admin(output()::progress, admin -> {
+            ClusterCalls calls = NodeModules.calls(admin);
+            SalvageOperations.Copy request =
+                    new SalvageOperations.Copy(shard().value(), "'quorate standby rejoin' copied it");
+            SetAsideReplica copy = RecordJson.decode(
+                    calls.call(leader, SalvageOperations.COPY, RecordJson.encode(request), AdminProtocol.MOST_TIMEOUT),
+                    SetAsideReplica.class);
+            SalvageSource source = new SalvageSource.InCluster(calls, output()::progress);
+            try {
+                if (copy.lastLsn() < last) {
+                    source.discard(copy);
+                    throw new IOException("the leader's copy ends at entry " + copy.lastLsn() + " of " + last
+                            + "; run 'quorate snapshot take' first");
+                }
+                source.save(copy, file);
+                source.discard(copy);
+                try (Stream<String> lines = Files.lines(file)) {
+                    return lines.count();
+                }
+            } catch (IOException e) {
+                throw new CommandFailure(
+                        ExitCode.FAILED, "cannot write " + file + ": " + e.getMessage() + "; the shard is unchanged");
+            }
+        });
+    }
+
     /** Durably, before anything is removed. */
     private long save(Lsn from, long last) {
         long saved = 0;
-        // Fails before the file is created if the log no longer reaches back to the fork.
-        cluster().admin(trouble -> {}, admin -> admin.tail(shard(), from, Duration.ZERO));
         try (FileChannel out = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             Lsn next = from;
             while (next.value() <= last) {

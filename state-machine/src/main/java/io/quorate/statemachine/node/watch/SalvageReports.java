@@ -2,6 +2,7 @@ package io.quorate.statemachine.node.watch;
 
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ops.RecordJson;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
@@ -65,13 +66,13 @@ public final class SalvageReports {
         calls.onLeader(
                 MetadataShard.ID,
                 SalvageOperations.REPORT,
-                SalvageOperations.encode(new SalvageOperations.Report(replica, address)),
+                RecordJson.encode(new SalvageOperations.Report(replica, address)),
                 calls.deadline());
         if (!directory.holds(replica.id())) { // It was discarded while the report was on its way.
             calls.onLeader(
                     MetadataShard.ID,
                     SalvageOperations.FORGET,
-                    SalvageOperations.encode(new SalvageOperations.Request(replica.id(), 0)),
+                    RecordJson.encode(new SalvageOperations.Request(replica.id(), 0)),
                     calls.deadline());
         }
     }

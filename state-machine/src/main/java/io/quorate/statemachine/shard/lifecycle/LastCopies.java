@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.shard.salvage.ReplicaCopy;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusEngine;
@@ -9,6 +10,7 @@ import io.quorate.wal.engine.ConsensusGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -33,7 +35,7 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
     }
 
     /** Copies a closed replica durably. The caller may delete it only if this returns. */
-    void keep(ShardDescriptor shard, ConsensusEngine engine, String reason) throws IOException {
+    Optional<SetAsideReplica> keep(ShardDescriptor shard, ConsensusEngine engine, String reason) throws IOException {
         UUID group = shard.groupId();
         Path checkpoints = engine instanceof PortEngine
                 ? directory
@@ -43,18 +45,20 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
                 : directory.checkpoints(group);
         ReplicaCopy.Parts parts = new ReplicaCopy.Parts(
                 shard, engine.closed(shard), checkpoints, directory.committed(group), directory.marks(group));
-        new ReplicaCopy(parts, settings.stores(), settings.applications().apply(shard.application()))
+        Optional<SetAsideReplica> kept = new ReplicaCopy(
+                        parts, settings.stores(), settings.applications().apply(shard.application()))
                 .to(
                         new SetAsideDirectory(
                                 settings.dataDirectory().toAbsolutePath().normalize()),
                         settings.self(),
                         reason,
-                        contacts.get())
-                .ifPresent(replica -> log.error(
-                        "[{}/{}] the replica is set aside: {}; 'quorate salvage read {} --save FILE' saves its writes",
-                        settings.self(),
-                        shard.shard(),
-                        reason,
-                        replica.id()));
+                        contacts.get());
+        kept.ifPresent(replica -> log.error(
+                "[{}/{}] the replica is set aside: {}; 'quorate salvage read {} --save FILE' saves its writes",
+                settings.self(),
+                shard.shard(),
+                reason,
+                replica.id()));
+        return kept;
     }
 }

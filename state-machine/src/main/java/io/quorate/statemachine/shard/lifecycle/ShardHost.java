@@ -19,6 +19,7 @@ import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.PeerRecipientCheck;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.transport.EngineTransport;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
@@ -265,6 +266,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
      */
     public void setAside(ShardDescriptor shard, String reason) throws IOException {
         lives.setAside(shard, reason);
+    }
+
+    /** Sets a copy of a replica aside, and continues to serve it; empty if it never held a write. */
+    public Optional<SetAsideReplica> copyAside(ShardDescriptor shard, String reason) throws IOException {
+        return lives.copyAside(shard, reason);
     }
 
     /** Sets all replicas aside except that of the metadata. */

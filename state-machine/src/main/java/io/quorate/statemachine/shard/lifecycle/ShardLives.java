@@ -8,6 +8,7 @@ import io.quorate.statemachine.shard.apply.SkipRefusedException;
 import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -405,6 +406,20 @@ final class ShardLives {
             copies.keep(file.descriptor(), engine(shard), reason);
         }
         remove(file);
+    }
+
+    /** As {@link ShardHost#copyAside}. */
+    synchronized Optional<SetAsideReplica> copyAside(ShardDescriptor shard, String reason) throws IOException {
+        ShardFile file = file(shard.groupId());
+        if (file.state() != ShardFile.State.OPEN) {
+            throw new IOException("shard " + shard.shard() + " is not open on this node");
+        }
+        try {
+            served.close(shard);
+            return copies.keep(file.descriptor(), engine(shard), reason);
+        } finally {
+            reopen(file);
+        }
     }
 
     /** As {@link ShardHost#setAsideAll}. */

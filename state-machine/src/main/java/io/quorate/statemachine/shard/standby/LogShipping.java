@@ -34,6 +34,7 @@ import io.quorate.wal.segment.SealedSegment;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
@@ -192,6 +193,9 @@ public final class LogShipping implements ShardShipping {
         if (!request.farewell()) { // which does not say how far the primary is
             primary.heard(request.token(), request.current(), shard.epoch());
         }
+        if (request.record().kind() == EntryKind.GUARD && standing().guard().forbidsPromotion()) {
+            return CompletableFuture.completedFuture(answer());
+        }
         return request.record().kind() == EntryKind.SHIPPED
                         && ShippedEntries.asksOnly(request.record().payload())
                 ? CompletableFuture.completedFuture(answer())
@@ -233,6 +237,11 @@ public final class LogShipping implements ShardShipping {
                 return objectionTo(shipped)
                         .or(() -> objectionOfEpoch(
                                 request, shipped.history(), shipped.entries().isEmpty()));
+            }
+            if (record.kind() == EntryKind.GUARD
+                    && record.payload().equals(ShardGuard.BAN.encode())
+                    && state.appliedLsn().value() == 0) {
+                return Optional.empty();
             }
             if (record.kind() == EntryKind.STATE) {
                 ShippedState part = ShippedState.decode(record.payload());

@@ -12,9 +12,12 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.ShardGuard;
+import io.quorate.wal.slot.Slot;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** {@link ShardFencing} of one replica. */
 public final class ReplicaFencing implements ShardFencing {
@@ -23,6 +26,7 @@ public final class ReplicaFencing implements ShardFencing {
     private final ShardReads reads;
     private final PrimaryWatch primary;
     private volatile int problems;
+    private volatile Map<ShardGuard, Predicate<Slot>> covered = Map.of();
 
     public ReplicaFencing(
             ShardMetrics metrics, ShardAppends appends, SystemAppends system, ShardReads reads, PrimaryWatch primary) {
@@ -64,5 +68,20 @@ public final class ReplicaFencing implements ShardFencing {
     @Override
     public void reportProblems(int count) {
         problems = count;
+    }
+
+    @Override
+    public int problems() {
+        return problems;
+    }
+
+    @Override
+    public void cover(ShardGuard guard, Predicate<Slot> slots) {
+        covered = Map.of(guard, slots);
+    }
+
+    @Override
+    public Optional<Boolean> covers(ShardGuard guard, Slot slot) {
+        return Optional.ofNullable(covered.get(guard)).map(slots -> slots.test(slot));
     }
 }

@@ -1,0 +1,53 @@
+package io.quorate.cli.command.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.ProtectionLapses;
+import io.quorate.statemachine.node.ops.SlotOperations;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.topology.ShardId;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Tells the operator which protection a shard loses when it stops being the primary. */
+final class LapseNotices {
+    private LapseNotices() {}
+
+    /** The shard's leader notes an ended archive too, but may not see it before the shard follows its successor or is removed. */
+    static void announce(ClusterAdmin admin, ShardId shard, Output output) {
+        List<String> standbys = new ArrayList<>();
+        for (JsonNode slot : SlotOperations.ask(NodeModules.calls(admin), shard).path("slots")) {
+            String target = slot.path("target").asText();
+            if (ArchiveTarget.isOne(target)) {
+                ProtectionLapses.EndedArchive note = new ProtectionLapses.EndedArchive(
+                        shard.value(), ArchiveTarget.parse(target).place());
+                output.note("shard " + shard + ": " + note.describe());
+                send(admin, note, output);
+            } else if (!target.isEmpty()) {
+                standbys.add(slot.path("name").asText());
+            }
+        }
+        if (standbys.size() > 1) {
+            output.note("shard " + shard + " has the standbys " + String.join(", ", standbys)
+                    + ": attach the others to the one that is promoted");
+        }
+    }
+
+    /** Withdraws the note on an ended archive, and returns whether there was one. */
+    static boolean withdraw(ClusterAdmin admin, ShardId shard, Output output) {
+        return send(admin, new ProtectionLapses.EndedArchive(shard.value(), ""), output);
+    }
+
+    /** Commands on a shard must work while the metadata has no leader. */
+    private static boolean send(ClusterAdmin admin, ProtectionLapses.EndedArchive note, Output output) {
+        try {
+            return note.send(NodeModules.calls(admin));
+        } catch (AdminException e) {
+            output.note("'quorate status' may not show this change of the archive: " + e.getMessage());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A primary on node a and its standby on node b go through changes that must not end their protection unnoticed. */
+@Tag("integration")
+class ProtectionLapsesTest {
+    private final List<String> addresses = MovableNodes.freeAddresses(3);
+    private final String atA = " --server " + addresses.get(0);
+    private final String atB = " --server " + addresses.get(1);
+
+    @TempDir
+    private Path directory;
+
+    private MovableNodes nodes;
+
+    @BeforeEach
+    void attachAStandby() throws IOException {
+        nodes = new MovableNodes(directory, Optional.empty());
+        nodes.start("a", addresses.get(0), List.of());
+        nodes.start("b", addresses.get(1), List.of());
+        nodes.run("init --voters 1" + atA);
+        nodes.run("init --voters 1" + atB);
+        nodes.run("shards create s --replicas 1" + atA);
+        nodes.run("standby create s --replicas 1 --consensus paxos" + atB);
+        nodes.run("standby attach s " + addresses.get(1) + atA);
+        ship("first", atA, atB);
+    }
+
+    @AfterEach
+    void stopNodes() throws IOException {
+        nodes.close();
+    }
+
+    @Test
+    void aRecreatedStandbyIsNotPromotedBesideAPrimaryThatHoldsLeases() throws IOException {
+        nodes.start("c", addresses.get(2), List.of());
+        nodes.run("init --voters 1 --server " + addresses.get(2));
+        nodes.run("shards create arbiter --replicas 1 --server " + addresses.get(2));
+        String set = "standby arbiter set s " + addresses.get(2) + " --promote-after 10m" + atA;
+        nodes.run(set);
+
+        nodes.run("shards remove s --yes" + atB);
+        nodes.run("standby create s --replicas 1" + atB);
+        ship("second", atA, atB);
+
+        CommandRun promotion = nodes.attempt("standby promote s --yes" + atB);
+        assertThat(promotion.status()).as("%s", promotion).isNotZero();
+        assertThat(promotion.err()).contains("has lost its arbiter");
+        awaitDegraded("its arbiter has a problem", atA);
+        awaitDegraded("has lost its arbiter", atB);
+        nodes.run(set);
+        nodes.eventually("status" + atA);
+        nodes.eventually("status" + atB);
+    }
+
+    @Test
+    void anArchiveThatASwitchoverEndsIsReportedUntilTheOperatorHasActed() {
+        nodes.run("archive start s " + directory.resolve("archive") + atA);
+        nodes.run("slots pause s archive" + atA);
+        awaitDegraded("archive 'archive' receives nothing", atA);
+        ship("second", atA, atB);
+
+        assertThat(nodes.attempt("standby demote s --yes" + atA).err()).contains("its archive at");
+        await().atMost(MovableNodes.TIMEOUT).until(() -> applied("a").equals(applied("b")));
+        nodes.run("standby promote s --yes" + atB);
+        nodes.run("standby attach s " + addresses.get(0) + atB);
+        ship("third", atB, atA);
+
+        awaitDegraded("its archive at", atA);
+        nodes.run("archive stop s --yes" + atA);
+        nodes.eventually("status" + atA);
+    }
+
+    @Test
+    void aPrimaryThatIsRecoveredAfterItsStandbyWasPromotedIsFencedAndRejoins() throws IOException {
+        nodes.start("c", addresses.get(2), List.of());
+        nodes.run("peers add s " + addresses.get(2) + atA);
+        nodes.stop("b");
+        nodes.run("kv put s unshipped acknowledged" + atA);
+        nodes.stop("c");
+        nodes.stop("a");
+        nodes.start("b", addresses.get(1), List.of());
+        nodes.run("standby promote s --yes" + atB);
+        nodes.start("a", addresses.get(0), List.of());
+
+        nodes.run("recover --lost c --yes" + atA);
+
+        awaitDegraded("quorate standby rejoin", atA);
+        assertThat(nodes.attempt("kv put s k v" + atA).status()).isEqualTo(ExitCode.REFUSED.status());
+        nodes.run("standby rejoin s --yes --save " + directory.resolve("saved") + atA);
+        assertThat(directory.resolve("saved")).content().contains("\"key\":\"unshipped\",\"value\":\"acknowledged\"");
+        nodes.run("standby attach s " + addresses.get(0) + atB);
+        ship("second", atB, atA);
+        nodes.eventually("status" + atA);
+    }
+
+    private Lsn applied(String node) {
+        return nodes.replica(node, "s").orElseThrow().status().applied();
+    }
+
+    private void ship(String key, String primary, String standby) {
+        nodes.run("kv put s " + key + " shipped" + primary);
+        nodes.eventually("kv get s " + key + " --consistency eventual" + standby);
+    }
+
+    private void awaitDegraded(String finding, String at) {
+        await().atMost(MovableNodes.TIMEOUT).untilAsserted(() -> {
+            CommandRun status = nodes.attempt("status" + at);
+            assertThat(status.out()).contains(finding);
+            assertThat(status.status()).isEqualTo(ExitCode.PARTLY.status());
+        });
+    }
+}

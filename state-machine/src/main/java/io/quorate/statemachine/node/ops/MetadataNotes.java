@@ -1,0 +1,81 @@
+package io.quorate.statemachine.node.ops;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.log.Lsn;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Records under one prefix of the metadata, which its leader shows in its status. Thread-safe; calls block. */
+final class MetadataNotes<T extends Record> {
+    private record Cached<T>(UUID group, Lsn lsn, List<T> notes) {}
+
+    private final LocalNode node;
+    private final String prefix;
+    private final Class<T> type;
+
+    /** The notes as of one LSN, because the status is asked for much more often than the metadata changes. */
+    private volatile Cached<T> cached = new Cached<>(new UUID(0, 0), Lsn.ZERO, List.of());
+
+    MetadataNotes(LocalNode node, String prefix, Class<T> type) {
+        this.node = node;
+        this.prefix = prefix;
+        this.type = type;
+    }
+
+    private Optional<HostedShard> led() {
+        return node.host().flatMap(host -> host.find(MetadataShard.ID)).filter(shard -> shard.status()
+                .leads());
+    }
+
+    private MetadataShard metadata() {
+        return led().map(MetadataShard::new)
+                .orElseThrow(() -> new AdminException("NOT_LEADER", "this node does not lead the metadata shard"));
+    }
+
+    private T decode(JsonNode json) {
+        return RecordJson.decode(json, type);
+    }
+
+    Optional<T> get(String name) {
+        return metadata().get(prefix + name).map(this::decode);
+    }
+
+    /** Writes or deletes a note, and returns whether that changed anything. */
+    synchronized boolean set(String name, Optional<T> wanted) {
+        MetadataShard metadata = metadata();
+        Optional<ObjectNode> stored = metadata.get(prefix + name);
+        boolean changes = !stored.map(this::decode).equals(wanted);
+        if (changes) {
+            metadata.replace(prefix + name, stored, wanted.map(RecordJson::encode));
+        }
+        return changes;
+    }
+
+    /** Returns all notes on the metadata's leader, and none on other nodes. */
+    List<T> all() {
+        return led().map(this::allIn).orElse(List.of());
+    }
+
+    private List<T> allIn(HostedShard metadata) {
+        Cached<T> last = cached;
+        UUID group = metadata.descriptor().groupId();
+        Lsn lsn = metadata.status().applied();
+        if (last.group().equals(group) && last.lsn().equals(lsn)) {
+            return last.notes();
+        }
+        try {
+            List<T> now = MetadataShard.local(metadata).list(prefix).values().stream()
+                    .map(this::decode)
+                    .toList();
+            cached = new Cached<>(group, lsn, now);
+            return now;
+        } catch (AdminException unreadable) {
+            return last.notes(); // The status must answer, and it shows by itself that the metadata cannot be read.
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.quorate.statemachine.node.ops;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Ordering;
+import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.ShardGuard;
+import io.quorate.wal.slot.Slot;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds the archives, standbys and arbiters that do not protect their shards, for the status. A former primary loses its slots when it
+ * follows its successor, so the end of its archive is noted in the metadata, under {@code ended-archive/SHARD}. Thread-safe.
+ */
+public final class ProtectionLapses {
+    private static final String NOTE = "archive.ended";
+    private static final String STATUS_FIELD = "lapses";
+
+    /** What does not work for a shard, with the next step. */
+    public record Lapse(String shard, String text) {}
+
+    /** @param place where the shard was archived; empty to withdraw the note */
+    public record EndedArchive(String shard, String place) {
+        public EndedArchive {
+            shard = new ShardId(shard).value();
+            Objects.requireNonNull(place, "place");
+        }
+
+        /** Says what has happened, and what to do. */
+        public String describe() {
+            return "its archive at " + place
+                    + " ends, because it stopped being the primary: run 'quorate archive start' where the primary is"
+                    + " and, if that is another cluster, 'quorate archive stop " + shard + "' here";
+        }
+
+        /** Stores or withdraws this note, and returns whether that changed it. A leader of an earlier build keeps no notes. */
+        public boolean send(ClusterCalls calls) {
+            try {
+                return RecordJson.decode(
+                                calls.onLeader(ShardId.METADATA, NOTE, RecordJson.encode(this), calls.deadline()),
+                                Noted.class)
+                        .changed();
+            } catch (AdminException e) {
+                if (!e.error().equals("UNKNOWN_OPERATION")) {
+                    throw e;
+                }
+                return false;
+            }
+        }
+    }
+
+    /** The answer to a note. */
+    public record Noted(boolean changed) {}
+
+    private final LocalNode node;
+    private final MetadataNotes<EndedArchive> ended;
+
+    public ProtectionLapses(LocalNode node) {
+        this.node = node;
+        this.ended = new MetadataNotes<>(node, "ended-archive/", EndedArchive.class);
+    }
+
+    public void addTo(NodeOperations operations) {
+        operations.add(NOTE, json -> RecordJson.encode(note(RecordJson.decode(json, EndedArchive.class))), true);
+        operations.addToStatus(STATUS_FIELD, () -> RecordJson.encodeAll(find()));
+    }
+
+    /** Returns a sentence for each lapse that the statuses of some nodes name. */
+    public static List<String> in(Collection<JsonNode> statuses) {
+        Set<String> found = new TreeSet<>();
+        for (JsonNode status : statuses) {
+            for (JsonNode json : status.path(STATUS_FIELD)) {
+                Lapse lapse = RecordJson.decode(json, Lapse.class);
+                found.add("shard " + lapse.shard() + ": " + lapse.text());
+            }
+        }
+        return List.copyOf(found);
+    }
+
+    private Noted note(EndedArchive note) {
+        return new Noted(ended.set(note.shard(), note.place().isEmpty() ? Optional.empty() : Optional.of(note)));
+    }
+
+    private List<Lapse> find() {
+        List<Lapse> found = new ArrayList<>();
+        ended.all().forEach(note -> found.add(new Lapse(note.shard(), note.describe())));
+        for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
+            if (shard.ordering() == Ordering.TOTAL) {
+                List<String> texts = lapsesOf(shard);
+                if (!texts.isEmpty() && shard.status().leads()) {
+                    texts.forEach(text ->
+                            found.add(new Lapse(shard.descriptor().shard().value(), text)));
+                }
+            }
+        }
+        return found;
+    }
+
+    private static List<String> lapsesOf(HostedShard shard) {
+        Standing standing = shard.shipping().standing();
+        List<String> texts = new ArrayList<>();
+        if (standing.fork().isPresent()) {
+            if (!standing.succeeded()) {
+                texts.add("a standby took its place, and it does not follow that yet (run 'quorate standby rejoin')");
+            }
+            return texts;
+        }
+        if (standing.guard().equals(ShardGuard.IN_DOUBT)) {
+            texts.add(
+                    "this standby has lost its arbiter (run 'quorate standby arbiter set' at its primary, or 'remove' at both)");
+        } else if (shard.shipping().fencing().problems() > 0) {
+            texts.add("its arbiter has a problem (run 'quorate standby arbiter status')");
+        }
+        shard.slots().stream()
+                .map(SlotStatus::slot)
+                .filter(slot -> !slot.target().isEmpty())
+                .forEach(slot -> problemOf(shard, slot)
+                        .ifPresent(why -> texts.add((ArchiveTarget.isOne(slot.target()) ? "archive '" : "standby '")
+                                + slot.name() + "' receives nothing: " + why)));
+        return texts;
+    }
+
+    private static Optional<String> problemOf(HostedShard shard, Slot slot) {
+        return switch (slot.condition()) {
+            case PAUSED -> Optional.of("its slot is paused (run 'quorate slots resume')");
+            case INVALIDATED -> Optional.of("its slot is invalidated (run 'quorate slots drop', and set it up again)");
+            case ACTIVE ->
+                shard.shipping()
+                        .progress(slot.name())
+                        .filter(progress -> progress.failures() > 0)
+                        .flatMap(ShipProgress::problem);
+        };
+    }
+}
