@@ -1,0 +1,75 @@
+package io.quorate.tests.sequences;
+
+import io.quorate.tests.simulation.RuleViolation;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Runs sequences side by side, since each mostly waits, and then shrinks and reports those that failed. */
+final class Batch {
+    private static final String REPLAY =
+            "mvn -B test -Pintegration -pl tests -am -Dsurefire.failIfNoSpecifiedTests=false -Dtest='OperatorSequencesTest#aFewSeeds*' ";
+
+    private Batch() {}
+
+    /** @throws AssertionError with the shrunk steps and the replay command of each sequence that failed */
+    static List<Sequence.Result> run(Stream<Supplier<Sequence.Result>> sequences) {
+        List<Sequence.Result> results = inParallel(sequences.map(sequence -> () -> print(sequence.get())));
+        List<Sequence.Result> failed =
+                results.stream().filter(result -> result.failure().isPresent()).toList();
+        if (failed.isEmpty()) {
+            return results;
+        }
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("quorate.shrinkSeconds", 600));
+        List<String> reports = inParallel(failed.stream().map(result -> () -> report(result, deadline)));
+        throw new AssertionError(
+                failed.size() + " of " + results.size() + " sequences failed\n" + String.join("\n", reports),
+                failed.get(0).failure().get());
+    }
+
+    static <T> List<T> inParallel(Stream<Supplier<T>> tasks) {
+        ExecutorService pool = Executors.newFixedThreadPool(Integer.getInteger("quorate.parallel", 6));
+        try {
+            return tasks.map(task -> CompletableFuture.supplyAsync(task, pool)).toList().stream()
+                    .map(CompletableFuture::join)
+                    .toList();
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    private static Sequence.Result print(Sequence.Result result) {
+        System.out.println("sequence " + result.name()
+                + result.failure()
+                        .map(failure -> " FAILED " + describe(failure) + "\n  steps: " + Step.format(result.steps()))
+                        .orElse(" passed: " + result.steps().size() + " steps, " + result.acknowledgedWrites()
+                                + " acknowledged writes"));
+        return result;
+    }
+
+    private static String describe(Throwable failure) {
+        return failure instanceof RuleViolation
+                ? failure.getMessage()
+                : failure + " at " + Stream.of(failure.getStackTrace()).limit(5).toList();
+    }
+
+    private static String report(Sequence.Result failed, long deadline) {
+        AtomicInteger trials = new AtomicInteger();
+        List<Step> shrunk = Shrinker.shrink(
+                failed.steps(),
+                steps -> Optional.of(print(Sequence.replay(failed.name() + "-" + trials.incrementAndGet(), steps)))
+                        .filter(trial -> trial.brokenRule().equals(failed.brokenRule()))
+                        .map(Sequence.Result::steps),
+                () -> failed.brokenRule().isPresent() && System.nanoTime() - deadline < 0);
+        return failed.name() + ": " + describe(failed.failure().orElseThrow())
+                + "\n  trace: " + World.REPORTS.resolve(failed.name() + ".txt").toAbsolutePath()
+                + "\n  replay " + shrunk.size() + " of its " + failed.steps().size() + " steps: " + REPLAY
+                + "-Dquorate.steps='" + Step.format(shrunk) + "'";
+    }
+}

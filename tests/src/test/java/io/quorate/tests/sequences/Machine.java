@@ -1,0 +1,204 @@
+package io.quorate.tests.sequences;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.process.ChildProcess;
+import io.quorate.cli.process.FreePorts;
+import io.quorate.cli.process.JavaProcessSpec;
+import io.quorate.server.QuorateServer;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.kv.KvQuery;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.merge.MergeQuery;
+import io.quorate.wal.merge.MergeRead;
+import io.quorate.wal.merge.VersionVector;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A node's address and disk, and the node while it runs. The thread of its sequence owns it. */
+final class Machine {
+    private static final Duration CALL = Duration.ofSeconds(10);
+    private static final Bytes ALL_KEYS =
+            KvQuery.prefix(Bytes.EMPTY).withLimit(KvQuery.MAX_LIMIT).encode();
+    private static final Bytes ALL_GOSSIP_KEYS = new MergeRead(
+                    VersionVector.EMPTY,
+                    new MergeQuery.Scan(Bytes.EMPTY, Optional.empty(), MergeQuery.MAX_LIMIT, MergeQuery.View.ALL))
+            .encode();
+
+    /** The name in steps, such as {@code a1}. */
+    final String label;
+    /** The node's name, which tells the log lines of concurrent sequences apart. */
+    final String name;
+
+    final Path directory;
+    /** The keys that its replicas had when they were last read. */
+    final Set<String> holds = new HashSet<>();
+    /** All keys that were ever seen on this disk. */
+    final Set<String> everHeld = new HashSet<>();
+    /** The keys in its disk image, if it has one. */
+    Optional<Set<String>> image = Optional.empty();
+    /** Whether a fault has changed its files, so that the node may refuse to start. */
+    boolean damaged;
+    /** Whether its last start was refused. */
+    boolean refusesToStart;
+
+    private String address = freeAddress();
+    private Optional<QuorateServer> server = Optional.empty();
+    private Optional<ChildProcess> process = Optional.empty();
+    private Optional<AdminClient> admin = Optional.empty();
+    private boolean frozen;
+    private JsonNode status = MissingNode.getInstance();
+
+    Machine(String label, String suffix, Path parent) {
+        this.label = label;
+        this.name = label + suffix;
+        this.directory = parent.resolve(label);
+    }
+
+    private static String freeAddress() {
+        return "127.0.0.1:" + FreePorts.pick(1).get(0);
+    }
+
+    String address() {
+        return address;
+    }
+
+    void changeAddress() {
+        address = freeAddress();
+    }
+
+    boolean isUp() {
+        return admin.isPresent() && !frozen;
+    }
+
+    boolean isFrozen() {
+        return frozen;
+    }
+
+    boolean isProcess() {
+        return process.isPresent();
+    }
+
+    boolean wasStarted() {
+        return !status.isMissingNode();
+    }
+
+    /** Returns true if it was part of no cluster when it last answered. */
+    boolean isBlank() {
+        return !status.path("cluster").isTextual();
+    }
+
+    String peer() {
+        return status.path("peer").asText();
+    }
+
+    /** Starts or thaws the node. */
+    void start() throws IOException {
+        if (frozen) {
+            process.orElseThrow().resume();
+            frozen = false;
+        } else {
+            server = Optional.of(NodeMain.start(name, address, directory));
+            admin = Optional.of(new AdminClient(Optional.empty()));
+        }
+        refresh();
+    }
+
+    /** Only a process can be frozen: the threads of one JVM share locks. */
+    void startAsProcess(Path logs) {
+        JavaProcessSpec spec = JavaProcessSpec.of(name, NodeMain.class, logs.resolve(name + ".log"))
+                .withJvmArgs(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"))
+                .withArgs(List.of(name, address, directory.toString()));
+        process = Optional.of(Disk.call(() -> ChildProcess.start(spec)));
+        Disk.call(() -> process.get().awaitLine(NodeMain.STARTED, Duration.ofMinutes(3)));
+        admin = Optional.of(new AdminClient(Optional.empty()));
+    }
+
+    void freeze() {
+        process.orElseThrow().pause();
+        frozen = true;
+    }
+
+    void stop() {
+        admin.ifPresent(AdminClient::close);
+        process.ifPresent(ChildProcess::kill);
+        try {
+            if (server.isPresent()) {
+                server.get().close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            admin = Optional.empty();
+            process = Optional.empty();
+            server = Optional.empty();
+            frozen = false;
+        }
+    }
+
+    void refresh() {
+        call("status", ClusterCalls.none()).ifPresent(answer -> status = answer);
+    }
+
+    /** Returns the node's answer, or nothing if it is down or refuses. */
+    Optional<JsonNode> call(String operation, ObjectNode arguments) {
+        try {
+            return admin.filter(client -> !frozen).map(client -> client.call(address, operation, arguments, CALL));
+        } catch (AdminException unanswered) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the replica as of the last refresh, if the node is up. */
+    Optional<Replica> replica(String shard) {
+        for (JsonNode replica : status.path("shards")) {
+            if (isUp() && replica.path("shard").asText().equals(shard)) {
+                return Optional.of(Replica.of(replica));
+            }
+        }
+        return Optional.empty();
+    }
+
+    boolean claimsWrites(String shard) {
+        return replica(shard)
+                .filter(replica -> replica.isGossip() || replica.leads() && !replica.standby())
+                .isPresent();
+    }
+
+    /** Reads the keys of this node's own replica, if it has one that answers. */
+    Optional<Set<String>> keys(String shard) {
+        return replica(shard)
+                .map(replica -> replica.isGossip() ? ALL_GOSSIP_KEYS : ALL_KEYS)
+                .flatMap(query -> call(
+                        "query",
+                        ClusterCalls.none()
+                                .put("shard", shard)
+                                .put("timeoutMillis", CALL.toMillis())
+                                .put("query", Base64.getEncoder().encodeToString(query.toArray()))))
+                .map(answer -> Ledger.keysInBase64(answer.path("answer").asText()));
+    }
+
+    /** Brings {@link #holds} up to date, if the node is up. */
+    void noteKeys() {
+        if (isUp()) {
+            holds.clear();
+            World.SHARD_NAMES.forEach(shard -> keys(shard).ifPresent(holds::addAll));
+            everHeld.addAll(holds);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return label;
+    }
+}

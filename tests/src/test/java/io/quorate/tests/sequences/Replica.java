@@ -1,0 +1,22 @@
+package io.quorate.tests.sequences;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import java.util.List;
+
+/** What a node reports of one of its replicas. Members are peer ids. */
+record Replica(long generation, String engine, boolean leads, boolean standby, List<String> members, long lsn) {
+    static Replica of(JsonNode json) {
+        return new Replica(
+                json.path("generation").asLong(),
+                DescriptorJson.readConsensus(json.path("descriptor")).engine(),
+                json.path("leads").asBoolean(),
+                json.path("standby").asBoolean(),
+                json.path("peers").findValuesAsText("id"),
+                json.path("appliedLsn").asLong());
+    }
+
+    boolean isGossip() {
+        return engine.equals("gossip");
+    }
+}

@@ -1,0 +1,15 @@
+package io.quorate.tests.sequences;
+
+/** What must hold after any sequence of commands and faults. */
+enum Rule {
+    /** An acknowledged write is readable, or a command or {@code status} has announced its loss. */
+    NO_SILENT_LOSS,
+    /** A replica that can reach a node that knows of its successor acknowledges nothing. */
+    ONE_WRITABLE_SIDE,
+    /** If {@code status} exits with 0, the replicas are equal, and each archive, standby and arbiter works. */
+    HEALTHY_MEANS_HEALTHY,
+    /** Nothing deletes the last copy of an acknowledged write, unless the operator asked for that. */
+    LAST_COPY_IS_KEPT,
+    /** The steps that the messages and the manual name lead back to a healthy cluster. */
+    THERE_IS_A_WAY_ON
+}

@@ -1,0 +1,91 @@
+package io.quorate.tests.sequences;
+
+import io.quorate.tests.simulation.RuleViolation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Runs one sequence on new nodes, with the checks after each step and at the end. */
+final class Sequence {
+    /**
+     * @param steps those that were begun
+     * @param succeeded the actions of the steps in which every command exited with 0
+     */
+    record Result(
+            String name,
+            List<Step> steps,
+            List<String> succeeded,
+            int acknowledgedWrites,
+            Optional<Throwable> failure) {
+        Optional<String> brokenRule() {
+            return failure.filter(RuleViolation.class::isInstance).map(broken -> ((RuleViolation) broken).rule());
+        }
+    }
+
+    private final World world;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<String> succeeded = new ArrayList<>();
+
+    private Sequence(World world) {
+        this.world = world;
+    }
+
+    /** Runs {@code init} and that many further steps. */
+    static Result generate(long seed, int actions) {
+        Generator generator = new Generator(seed);
+        return run("seed" + seed, sequence -> {
+            while (sequence.steps.size() <= actions) {
+                sequence.perform(generator.next(sequence.world));
+            }
+        });
+    }
+
+    /** Runs the steps that are possible when their turn comes, and skips the others. */
+    static Result replay(String name, List<Step> steps) {
+        return replay(name, steps, world -> {});
+    }
+
+    /** The same, with a planted fault after the last step, of which the model and the ledger are not told. */
+    static Result replay(String name, List<Step> steps, Consumer<World> planted) {
+        return run(name, sequence -> {
+            for (Step step : steps) {
+                if (Action.named(step.action()).possibleSteps(sequence.world).contains(step)) {
+                    sequence.perform(step);
+                }
+            }
+            planted.accept(sequence.world);
+        });
+    }
+
+    private static Result run(String name, Consumer<Sequence> body) {
+        World world = new World(name);
+        Sequence sequence = new Sequence(world);
+        Optional<Throwable> failure = Optional.empty();
+        try (world) {
+            body.accept(sequence);
+            world.trace("END: start all nodes, repair and check");
+            world.ledger.nextStep();
+            new Runbook(world).repairAndCheck();
+        } catch (RuntimeException | AssertionError e) {
+            failure = Optional.of(e);
+        }
+        return new Result(name, sequence.steps, sequence.succeeded, world.ledger.acknowledgedCount(), failure);
+    }
+
+    private void perform(Step step) {
+        steps.add(step);
+        world.trace("STEP " + steps.size() + ": " + step);
+        world.ledger.nextStep();
+        world.justStarted.clear();
+        int failedBefore = world.failedCommands();
+        Action.named(step.action()).effect().accept(world, step);
+        if (world.failedCommands() == failedBefore) {
+            succeeded.add(step.action());
+        }
+        world.settle();
+        world.writers.round();
+        world.machines().forEach(Machine::noteKeys);
+        FencingChecks.check(world);
+    }
+}

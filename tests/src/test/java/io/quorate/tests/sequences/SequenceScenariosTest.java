@@ -1,0 +1,43 @@
+package io.quorate.tests.sequences;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Short forms of failures that {@link OperatorSequencesTest} has found. */
+@Tag("chaos")
+class SequenceScenariosTest {
+    @Test
+    void aClusterRecoversFromTheLossOfAllItsMetadata() {
+        check("lost-metadata", "init 3 1; create s gossip a1,a2,a3; stop a1; recover a1");
+    }
+
+    @Test
+    void aRecreatedStandbyDoesNotLoseItsArbiterUnnoticed() {
+        check("lost-arbiter", "init 1 1; create s paxos a1; standby s; arbiter s; recreate-standby s");
+    }
+
+    @Test
+    void aPromotionDoesNotEndAnArchiveUnnoticed() {
+        check("ended-archive", "init 1 1; create s paxos a1; standby s; archive s; promote s");
+    }
+
+    @Test
+    void aRemovedGossipReplicaTakesNoWritesForItsSuccessor() {
+        check(
+                "removed-replica",
+                "init 3 1; create t gossip a1,a2; stop a2; remove-absent-peer t a2; recreate t raft a1");
+    }
+
+    private static void check(String name, String text) {
+        List<Step> steps = Step.parseAll(text);
+
+        Sequence.Result result =
+                Batch.run(Stream.of(() -> Sequence.replay(name, steps))).get(0);
+
+        assertThat(result.steps()).as("the steps that were possible").isEqualTo(steps);
+    }
+}

@@ -1,0 +1,33 @@
+package io.quorate.tests.sequences;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ShrinkerTest {
+    private static final List<Step> FAILING =
+            Step.parseAll("init 3 3; status; stop a1; swap; stop a2; status; swap; recover a1; status");
+
+    @Test
+    void onlyTheFirstStepAndThoseThatTheFailureNeedsRemain() {
+        List<Step> needed = Step.parseAll("stop a1; recover a1");
+
+        List<Step> shrunk = Shrinker.shrink(
+                FAILING, steps -> Optional.of(steps).filter(kept -> kept.containsAll(needed)), () -> true);
+
+        assertThat(Step.format(shrunk)).isEqualTo("init 3 3; stop a1; recover a1");
+    }
+
+    @Test
+    void aFailureThatDoesNotRepeatKeepsAllItsSteps() {
+        assertThat(Shrinker.shrink(FAILING, steps -> Optional.empty(), () -> true))
+                .isEqualTo(FAILING);
+    }
+
+    @Test
+    void noTrialBeginsAfterTheTimeIsUp() {
+        assertThat(Shrinker.shrink(FAILING, Optional::of, () -> false)).isEqualTo(FAILING);
+    }
+}

@@ -1,0 +1,208 @@
+package io.quorate.tests.sequences;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** One cluster's machines, and the newest metadata that the cluster has shown. Actions are chosen from this model. */
+final class Site {
+    static final String META = "meta";
+
+    /** A shard's record in the metadata. Members are peer ids. */
+    record Placement(long generation, String engine, boolean active, List<String> members) {
+        boolean isGossip() {
+            return engine.equals("gossip");
+        }
+    }
+
+    final String label;
+    final List<Machine> machines;
+    /** The addresses of the first nodes. Commands and one client keep them, whatever becomes of those nodes. */
+    final List<String> firstSeeds = new ArrayList<>();
+
+    private final Map<String, Placement> placements = new TreeMap<>();
+    private final Set<String> registered = new TreeSet<>();
+
+    Site(String label, int size, String suffix, Path directory) {
+        this.label = label;
+        this.machines = IntStream.rangeClosed(1, size)
+                .mapToObj(n -> new Machine(label + n, suffix, directory))
+                .toList();
+    }
+
+    boolean exists() {
+        return !firstSeeds.isEmpty();
+    }
+
+    Stream<Machine> up() {
+        return machines.stream().filter(Machine::isUp);
+    }
+
+    /** Returns the machines whose names the cluster lists, even if they have lost their disks. */
+    Stream<Machine> listed() {
+        return machines.stream().filter(machine -> names(registered, machine));
+    }
+
+    /** Returns true if the machine is up, on the disk with which it is part of the cluster. */
+    boolean works(Machine machine) {
+        return machine.isUp() && registered.contains(machine.peer());
+    }
+
+    Stream<Machine> working() {
+        return machines.stream().filter(this::works);
+    }
+
+    Stream<Machine> missing() {
+        return listed().filter(machine -> !works(machine));
+    }
+
+    /** Returns the next machine that could join, if there is one. */
+    Stream<Machine> spare() {
+        return machines.stream()
+                .filter(machine -> machine.isBlank() && !names(registered, machine))
+                .limit(1);
+    }
+
+    Optional<Placement> placement(String shard) {
+        return Optional.ofNullable(placements.get(shard));
+    }
+
+    boolean has(String shard) {
+        return placement(shard).filter(Placement::active).isPresent();
+    }
+
+    /** Returns the active shards, including the metadata shard. */
+    Stream<String> shards() {
+        return List.copyOf(placements.keySet()).stream().filter(this::has);
+    }
+
+    List<Machine> members(String shard) {
+        List<String> peers = placement(shard).map(Placement::members).orElse(List.of());
+        return machines.stream().filter(machine -> names(peers, machine)).toList();
+    }
+
+    private static boolean names(Collection<String> peers, Machine machine) {
+        return peers.stream().anyMatch(peer -> peer.startsWith(machine.name + "."));
+    }
+
+    boolean hasQuorum(String shard) {
+        return has(shard) && isQuorum(shard, members(shard));
+    }
+
+    /** Returns true if the shard could take writes with these members. */
+    boolean isQuorum(String shard, List<Machine> members) {
+        long working = members.stream().filter(this::works).count();
+        return working > (placements.get(shard).isGossip() ? 0 : members.size() / 2);
+    }
+
+    /** Returns the shard's leader, or a replica of a gossip shard. */
+    Optional<Machine> leader(String shard) {
+        long generation = placement(shard).map(Placement::generation).orElse(0L);
+        return up().filter(machine -> machine.replica(shard)
+                        .filter(replica -> replica.generation() >= generation)
+                        .filter(replica -> replica.leads()
+                                || replica.isGossip() && members(shard).contains(machine))
+                        .isPresent())
+                .max(Comparator.comparing(
+                        machine -> machine.replica(shard).orElseThrow().generation()));
+    }
+
+    boolean serves(String shard) {
+        return hasQuorum(shard) && leader(shard).isPresent();
+    }
+
+    boolean servesAll() {
+        return serves(META) && shards().allMatch(this::serves);
+    }
+
+    boolean isStandby(String shard) {
+        return leader(shard)
+                .flatMap(machine -> machine.replica(shard))
+                .filter(Replica::standby)
+                .isPresent();
+    }
+
+    /** Returns the first seeds, and one more address only if they lead to no node with the metadata. */
+    String seeds() {
+        List<String> useful =
+                members(META).stream().filter(this::works).map(Machine::address).toList();
+        if (useful.isEmpty()) {
+            useful = working().map(Machine::address).toList();
+        }
+        return Stream.concat(
+                        firstSeeds.stream(), useful.stream().limit(Collections.disjoint(useful, firstSeeds) ? 1 : 0))
+                .collect(Collectors.joining(","));
+    }
+
+    /** Updates the model, and returns true if each shard with a quorum has a leader. */
+    boolean refresh() {
+        up().forEach(Machine::refresh);
+        boolean read = leader(META)
+                .filter(this::hasLiveMajority)
+                .map(this::readMetadata)
+                .orElse(false);
+        return (read || !hasQuorum(META)) && shards().filter(this::hasQuorum).allMatch(this::serves);
+    }
+
+    /** Returns true if replicas without a leader are a majority by their own account, as lost nodes can be. */
+    boolean mayElect() {
+        return World.SHARD_NAMES.stream()
+                .flatMap(shard -> up()
+                        .flatMap(machine -> machine.replica(shard).stream())
+                        .collect(Collectors.groupingBy(Replica::generation))
+                        .values()
+                        .stream())
+                .anyMatch(group -> group.stream().noneMatch(replica -> replica.leads() || replica.isGossip())
+                        && group.size() > group.get(0).members().size() / 2);
+    }
+
+    private boolean hasLiveMajority(Machine leader) {
+        List<String> members = leader.replica(META).orElseThrow().members();
+        return up().filter(machine -> members.contains(machine.peer())).count() > members.size() / 2;
+    }
+
+    private boolean readMetadata(Machine leader) {
+        Optional<JsonNode> nodes = leader.call("nodes.list", ClusterCalls.none());
+        Optional<JsonNode> shards = nodes.flatMap(answered -> leader.call("shards.list", ClusterCalls.none()));
+        if (shards.isEmpty()) {
+            return false;
+        }
+        registered.clear();
+        nodes.get()
+                .path("nodes")
+                .forEach(node -> registered.add(node.path("peer").asText()));
+        placements.clear();
+        for (JsonNode record : shards.get().path("shards")) {
+            JsonNode shard = record.path("descriptor");
+            boolean active = !Set.of("CREATING", "REMOVING")
+                    .contains(record.path("state").asText());
+            placements.put(
+                    shard.path("shard").asText(),
+                    new Placement(
+                            shard.path("generation").asLong(),
+                            DescriptorJson.readConsensus(shard).engine(),
+                            active,
+                            shard.path("peers").findValuesAsText("id")));
+        }
+        return true;
+    }
+
+    @Override
+    public String toString() {
+        return label;
+    }
+}
