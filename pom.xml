@@ -64,6 +64,10 @@
     <awaitility.version>4.3.0</awaitility.version>
     <assertj.version>3.27.7</assertj.version>
     <japicmp.version>0.27.0</japicmp.version>
+    <!-- What users' projects impose on Quorate in ForeignClassPathsTest. -->
+    <foreign.boot.oldest.version>3.5.0</foreign.boot.oldest.version>
+    <foreign.boot.version>3.5.16</foreign.boot.version>
+    <foreign.ratis.version>3.2.2</foreign.ratis.version>
     <!-- The last line of Checkstyle that runs on Java 17. -->
     <checkstyle.version>12.3.1</checkstyle.version>
     <!-- Tests left out of a plain build: the long suites, which the profiles below turn on. -->
@@ -263,6 +267,7 @@
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.11.2</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>

@@ -1,0 +1,77 @@
+package io.quorate.cli.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.process.FreePorts;
+import io.quorate.server.QuorateServer;
+import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.statemachine.node.QuorateNode;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs programs on the class paths that Maven gives to users whose projects change Quorate's libraries or merge its jars. */
+@Tag("integration")
+class ForeignClassPathsTest {
+    private static final Path RESOURCES = UserProgram.SOURCES.resolve("services/resources");
+    private static final List<String> ALL_SERVICES_WORK = List.of(
+            "raft: [200]",
+            "paxos: [200]",
+            "gossip: [200]",
+            "pages: [200, 200, 400]",
+            "members: [1]",
+            "metrics of Ratis: [true]",
+            "archive: [true, 'pear']");
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private static Path directory;
+
+    private static UserProject project;
+    private static UserProgram services;
+
+    @BeforeAll
+    static void createProject() throws IOException {
+        project = new UserProject(directory);
+        services = UserProgram.compile("services", Build.current().classPath(), directory);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<foreign.boot.oldest.version>", "<foreign.boot.version>"})
+    void everythingWorksUnderTheBomOfSpringBoot(String property) throws Exception {
+        String classPath = project.classPath("boot", UserProject.inParentPom(property));
+        assertThat(classPath).contains("jetty-server-12.0.");
+        assertThat(services.run(RESOURCES + File.pathSeparator + classPath)).isEqualTo(ALL_SERVICES_WORK);
+    }
+
+    @Test
+    void everythingWorksInAJarThatMavenShadeMadeWithItsDefaults() throws Exception {
+        assertThat(services.run(project.shade(RESOURCES).toString())).isEqualTo(ALL_SERVICES_WORK);
+    }
+
+    @Test
+    void underAnOlderRatisEachEntryPointWorksOrNamesTheCause() throws Exception {
+        String version = UserProject.inParentPom("<foreign.ratis.version>");
+        String classPath = project.classPath("ratis", version);
+        String address = "127.0.0.1:" + FreePorts.pick(1).get(0);
+        NodeBuilder node = QuorateNode.builder("n1", address, directory.resolve("n1"));
+        try (QuorateServer server = QuorateServer.builder(node).failover().start()) {
+            List<String> results =
+                    UserProgram.compile("ratis", classPath, directory).run(classPath, address);
+
+            assertThat(results)
+                    .hasSize(9)
+                    .endsWith("data directory: [false]", "admin: [1, false]", "own server: [true]");
+            assertThat(results.subList(0, 6)).allSatisfy(result -> assertThat(result)
+                    .contains("unsupported Apache Ratis", "found " + version, "Use version"));
+            assertThat(server.node().identity().cluster()).isPresent();
+        }
+    }
+}
