@@ -1,6 +1,8 @@
 package io.quorate.statemachine.shard.address;
 
+import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.authority.FactsCodec;
+import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
@@ -103,6 +105,7 @@ public final class FactExchange implements PeerTransport.Receiver {
 
     /** Counts a second. Removed nodes are called in turn, because one that returns may know none of the present nodes. */
     public synchronized void tick(List<String> former) {
+        noteAwake();
         schedule.tick();
         if (++ticks % TICKS_PER_FORMER_NODE == 0 && !former.isEmpty()) {
             compare(former.get((int) (ticks / TICKS_PER_FORMER_NODE % former.size())));
@@ -156,12 +159,27 @@ public final class FactExchange implements PeerTransport.Receiver {
     /** A lost node is not believed, so it cannot undo the recovery. */
     private Note take(Bytes message) {
         Note note = Note.decode(message);
-        if (!note.facts().isEmpty()
-                && !store.facts().lost().contains(note.sender())
-                && store.add(FactsCodec.decode(note.facts()))) {
-            changed.run();
+        if (!note.facts().isEmpty() && !store.facts().lost().contains(note.sender())) {
+            ClusterFacts theirs = FactsCodec.decode(note.facts());
+            if (!comeFromRival(theirs) && store.add(theirs)) {
+                changed.run();
+            }
         }
         return note;
+    }
+
+    /**
+     * Recognizes the facts of a lost side that has recovered itself, even from a node that joined it later. A later recovery of this side
+     * would list all the peers that are lost here as lost too.
+     */
+    private boolean comeFromRival(ClusterFacts theirs) {
+        ClusterFacts own = store.facts();
+        return theirs.lost().contains(self)
+                && !own.era().equals(Generation.FIRST)
+                && theirs.shards().values().stream()
+                        .flatMap(shard -> shard.members().keySet().stream())
+                        .anyMatch(peer ->
+                                own.lost().contains(peer) && !theirs.lost().contains(peer));
     }
 
     @Override

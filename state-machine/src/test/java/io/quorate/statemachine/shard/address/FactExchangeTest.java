@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.authority.ClusterFacts;
+import io.quorate.statemachine.authority.ShardFact;
 import io.quorate.statemachine.host.ShardShipping.Receiver;
+import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FactExchangeTest {
     private static final PeerId A = PeerId.parse("a.0000000000000001");
     private static final PeerId B = PeerId.parse("b.0000000000000002");
+    private static final PeerId C = PeerId.parse("c.0000000000000003");
 
     @TempDir
     private Path directory;
@@ -105,6 +109,46 @@ class FactExchangeTest {
         deliver();
         assertThat(a.store.facts().lost()).containsExactly(B);
         assertThat(a.exchange.rivals()).containsExactly(B);
+    }
+
+    private static ClusterFacts recoveredOn(PeerId survivor) {
+        Generation era = Generation.FIRST.recovered();
+        ShardFact metadata = ShardFact.of(era, ShardFact.Stage.ACTIVE, 1, Map.of(survivor, 0L));
+        return ClusterFacts.decided(era, Map.of(ShardId.METADATA, metadata), Set.of());
+    }
+
+    @Test
+    void aNodeThatJoinedARivalIsNotBelievedEither() {
+        Host a = new Host(A, B);
+        a.store.add(recoveredOn(A));
+        ClusterFacts before = a.store.facts();
+        Host c = new Host(C, A);
+        c.store.add(recoveredOn(B));
+        IntStream.range(0, 5).forEach(second -> c.exchange.tick(List.of("a")));
+        deliver();
+        assertThat(a.store.facts()).isEqualTo(before);
+    }
+
+    @Test
+    void aSurvivorLearnsThatALaterRecoveryDeclaredItLost() {
+        Host a = new Host(A, B);
+        a.store.add(recoveredOn(A));
+        new Host(C, A, B).exchange.spread(Set.of("a"));
+        deliver();
+        assertThat(a.store.facts().lost()).contains(A);
+    }
+
+    @Test
+    void aNodeWhoseExchangeKeepsTickingIsNotTakenForSuspended() {
+        Host a = new Host(A);
+        new Host(B);
+        a.exchange.survey(Set.of("b"));
+        deliver();
+        for (int second = 0; second <= FactExchange.PAUSE.toSeconds(); second++) {
+            nowNanos += Duration.ofSeconds(1).toNanos();
+            a.exchange.tick(List.of());
+        }
+        assertThat(a.exchange.isInformed()).isTrue();
     }
 
     @Test
