@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -92,6 +93,7 @@ class RecoveryKillTest {
             onEachShard(shard -> IntStream.range(0, KEYS).forEach(key -> shard.put(bytes(key), bytes(key))));
             nodes.kill(1);
             nodes.kill(2);
+            note("n1 and n2 are lost; seed " + seed);
 
             boolean finished = false;
             for (int run = 0; run < MAX_RUNS && !finished; run++) {
@@ -104,6 +106,11 @@ class RecoveryKillTest {
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("-Drecovery.seed=" + seed + "\n" + String.join("\n", history), e);
         }
+    }
+
+    private void note(String event) {
+        history.add(event);
+        System.out.println(Instant.now() + " " + event);
     }
 
     private static Bytes bytes(int key) {
@@ -132,10 +139,10 @@ class RecoveryKillTest {
         try (ClusterAdmin admin = admin(List.of(nodes.address(anySurvivor())))) {
             RecoveryPlan plan = new ClusterRecovery(admin, line -> {}).plan(Set.copyOf(NodeProcesses.ids(1, 2)));
             RecoveryResult result = new ClusterRecovery(admin, this::beforeStep).recover(plan);
-            history.add("failures: " + result.failures());
+            note("failures: " + result.failures());
             return result.isComplete() && kill.isEmpty();
         } catch (AdminException | CancellationException e) {
-            history.add(e.getMessage());
+            note(e.getMessage());
             return false;
         } finally {
             kill.ifPresent(CompletableFuture::join);
@@ -148,7 +155,7 @@ class RecoveryKillTest {
         }
         if (steps.add(step) && (steps.size() + seed) % every == 0) {
             int victim = anySurvivor();
-            history.add("kill n" + victim + " during: " + step);
+            note("kill n" + victim + " during: " + step);
             kill = Optional.of(CompletableFuture.runAsync(
                     () -> killAndRestart(victim),
                     CompletableFuture.delayedExecutor(random.nextInt(MAX_DELAY_MILLIS), TimeUnit.MILLISECONDS)));
