@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.shard.BundledEngines;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusEngine;
@@ -11,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,12 +39,10 @@ final class Engines {
         }
     }
 
-    /** Returns the built-in provider, those that {@link ServiceLoader} finds, and the {@link BundledEngines}. */
+    /** Returns the built-in provider, those that service files list, and the {@link BundledEngines}. */
     static List<EngineProvider> discover(EngineProvider builtIn) {
         List<EngineProvider> found = new ArrayList<>(List.of(builtIn));
-        ServiceLoader.load(EngineProvider.class, EngineProvider.class.getClassLoader())
-                .forEach(found::add);
-        found.addAll(BundledEngines.missingFrom(found));
+        found.addAll(BundledEngines.withListed());
         return found;
     }
 

@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
+import io.quorate.statemachine.shard.BundledEngines;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.store.Keyspace;
@@ -21,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.ServiceLoader;
 
 /** Writes out a replica that was set aside. It needs neither the shard's application nor its merge function. */
 record SalvageExport(SetAsideReplica.Source shard, Path directory) {
@@ -42,8 +42,7 @@ record SalvageExport(SetAsideReplica.Source shard, Path directory) {
     }
 
     private EngineProvider provider() throws IOException {
-        return ServiceLoader.load(EngineProvider.class, EngineProvider.class.getClassLoader()).stream()
-                .map(ServiceLoader.Provider::get)
+        return BundledEngines.withListed().stream()
                 .filter(provider -> provider.name().equals(shard.engine()))
                 .findFirst()
                 .orElseThrow(() -> new IOException("engine '" + shard.engine() + "' is not on the class path"));
