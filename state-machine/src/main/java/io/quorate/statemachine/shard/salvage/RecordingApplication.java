@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.salvage;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -27,13 +28,17 @@ record RecordingApplication(Application application, SalvageLines lines) impleme
     @Override
     public ApplyResult apply(LogEntry entry, StateTransaction state) {
         ApplyResult result;
+        boolean tookEffect;
         try {
             result = application.apply(entry, state);
-        } catch (RuntimeException e) {
+            tookEffect = !result.refused() && application.tookEffect(result);
+        } catch (StateStoreException e) {
+            throw e; // The entry is not at fault, and a state without it would be wrong.
+        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
             lines.entry(entry, "failed");
             return ApplyResult.refusal(e.toString());
         }
-        lines.entry(entry, !result.refused() && application.tookEffect(result) ? "applied" : "refused");
+        lines.entry(entry, tookEffect ? "applied" : "refused");
         return result;
     }
 
