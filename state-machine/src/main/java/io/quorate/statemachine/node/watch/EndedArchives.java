@@ -31,7 +31,7 @@ public final class EndedArchives {
     private final String address;
     private final Optional<TlsFiles> tls;
 
-    /** By shard. A note stays here until it is stored, even if the slot is gone by then. */
+    /** By shard. The note of an end stays here until it is stored, even if the slot is gone by then. */
     private final Map<String, ProtectionLapses.EndedArchive> unsent = new TreeMap<>();
 
     private Set<ProtectionLapses.EndedArchive> seen = Set.of();
@@ -47,6 +47,8 @@ public final class EndedArchives {
                 host.all().stream().flatMap(shard -> noteOf(shard).stream()).collect(Collectors.toSet());
         now.stream().filter(note -> !seen.contains(note)).forEach(note -> unsent.put(note.shard(), note));
         seen = now;
+        // A late withdrawal from a former leader would delete the note of a demotion that has happened since.
+        unsent.values().removeIf(note -> note.place().isEmpty() && !now.contains(note));
         if (unsent.isEmpty() || System.nanoTime() - dueNanos < 0) {
             return;
         }
