@@ -36,6 +36,16 @@ final class LapseNotices {
         }
     }
 
+    /** As {@link #announce}, but a failure is only noted, because the command must report that the shard takes no more writes. */
+    static void afterDemotion(ClusterAdmin admin, ShardId shard, Output output) {
+        try {
+            announce(admin, shard, output);
+        } catch (AdminException e) {
+            output.note(
+                    "if shard " + shard + " has an archive, that ends; its slots cannot be read: " + e.getMessage());
+        }
+    }
+
     /** Withdraws the note on an ended archive, and returns whether there was one. */
     static boolean withdraw(ClusterAdmin admin, ShardId shard, Output output) {
         return send(admin, new ProtectionLapses.EndedArchive(shard.value(), ""), output);

@@ -121,7 +121,14 @@ sealed interface SalvageSource {
             Optional<String> address = addressOf(replica);
             address.ifPresent(
                     at -> calls.call(at, SalvageOperations.DISCARD, request(replica, 0), AdminProtocol.MOST_TIMEOUT));
-            calls.onLeader(ShardId.METADATA, SalvageOperations.FORGET, request(replica, 0), calls.deadline());
+            try {
+                calls.onLeader(ShardId.METADATA, SalvageOperations.FORGET, request(replica, 0), calls.deadline());
+            } catch (AdminException e) {
+                if (address.isEmpty() || !e.error().equals("UNKNOWN_OPERATION")) {
+                    throw e;
+                }
+                return Optional.of("if 'quorate status' names it after all nodes are upgraded, repeat this");
+            }
             return address.isPresent()
                     ? Optional.empty()
                     : Optional.of("only the report is deleted, because " + elsewhere(replica));

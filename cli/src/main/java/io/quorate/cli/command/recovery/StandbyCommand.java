@@ -372,7 +372,7 @@ public final class StandbyCommand extends CommandGroup {
             Confirmation.of(output()).require(confirmed, "shard " + shard() + " takes no more writes");
             JsonNode answer = cluster().admin(output()::progress, admin -> {
                 JsonNode demoted = admin.demoteShard(shard());
-                LapseNotices.announce(admin, shard(), output());
+                LapseNotices.afterDemotion(admin, shard(), output());
                 return demoted;
             });
             output().print(
