@@ -149,13 +149,14 @@ final class PaxosGroup implements ConsensusGroup {
         return closed;
     }
 
-    /** Returns a message as the replica may see it: without support for a candidate to which the {@link LogGuard} objects. */
+    /** Returns a message unless its sender has forked, and without support for a candidate to which the {@link LogGuard} objects. */
     Optional<Message> screen(PeerId from, Message message) {
         LogGuard guard = listener.guard();
         if (message instanceof Message.Standing standing && standing.supports() && !guard.mayElect(engine.self())) {
             return Optional.of(new Message.Standing(standing.promised(), standing.committed(), false));
         }
-        boolean refused = message instanceof Message.Prepare && !guard.mayElect(from)
+        boolean refused = guard.hasForked(from)
+                || message instanceof Message.Prepare && !guard.mayElect(from)
                 || message instanceof Message.Promise && !guard.mayElect(engine.self());
         return refused ? Optional.empty() : Optional.of(message);
     }

@@ -20,6 +20,11 @@ public interface LogGuard {
         return true;
     }
 
+    /** Returns true if a peer's log is known to have forked from this replica's. */
+    default boolean hasForked(PeerId peer) {
+        return false;
+    }
+
     /** Compares logs with a leader whose checkpoint is about to replace this replica's data. May block for seconds. */
     default boolean mayInstallFrom(PeerId leader) {
         return true;

@@ -29,11 +29,19 @@ final class AppliedMark {
     private static final int MAGIC = 0x51415031;
     private static final int HEADER_BYTES = 12;
 
+    /** After this many updates since the last {@link #release}, only one in {@link #STRIDE} is written at once. */
+    private static final int EAGER_UPDATES = 100;
+
+    private static final int STRIDE = 16;
+
     private final Path file;
     private final ReentrantLock lock = new ReentrantLock();
 
     /** Null while the replica is idle. Guarded by the lock. */
     private FileChannel channel;
+
+    private Optional<LogRun> unwritten = Optional.empty();
+    private long updates;
 
     AppliedMark(Path file) {
         this.file = file;
@@ -55,10 +63,22 @@ final class AppliedMark {
     }
 
     void write(LogRun run) {
+        lock.lock();
+        try {
+            unwritten = Optional.of(run);
+            if (++updates <= EAGER_UPDATES || updates % STRIDE == 0) {
+                store(run);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void store(LogRun run) {
+        unwritten = Optional.empty();
         Bytes body = LogRun.write(new Encoder(), run).toBytes();
         ByteBuffer record = ByteBuffer.allocate(HEADER_BYTES + body.length());
         record.putInt(MAGIC).putInt(body.length()).putInt(body.crc32c()).put(body.buffer());
-        lock.lock();
         try {
             if (channel == null || !channel.isOpen()) {
                 channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -66,8 +86,6 @@ final class AppliedMark {
             channel.write(record.flip(), 0);
         } catch (IOException e) {
             log.debug("{} keeps an older value: {}", file, e.toString());
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -77,12 +95,14 @@ final class AppliedMark {
         DurableFiles.syncDirectory(file.getParent());
     }
 
-    /** Closes the file until the next write, unless a write is in progress. */
+    /** Brings the file up to date and closes it until the next write, unless a write is in progress. */
     void release() {
         if (!lock.tryLock()) {
             return;
         }
         try {
+            updates = 0;
+            unwritten.ifPresent(this::store);
             if (channel != null) {
                 channel.close();
             }

@@ -118,6 +118,12 @@ final class ComparedLog implements ChainListener {
         return true;
     }
 
+    @Override
+    public boolean hasForked(PeerId peer) {
+        Heard its = heard.get(peer);
+        return its != null && its.forked;
+    }
+
     private boolean isBelowFloor() {
         return chain.through() < floor && group.progress().logged() < floor;
     }

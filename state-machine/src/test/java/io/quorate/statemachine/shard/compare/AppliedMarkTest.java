@@ -42,4 +42,16 @@ class AppliedMarkTest {
             }
         }
     }
+
+    @Test
+    void aBusyMarkLagsByAFewUpdatesUntilItIsReleased() {
+        AppliedMark mark = new AppliedMark(directory.resolve("mark"));
+        for (long last = 1; last <= 150; last++) {
+            mark.write(new LogRun(1, 1, 0, last, 0, 0));
+            assertThat(mark.read().orElseThrow().last()).isBetween(last <= 100 ? last : last - 15, last);
+        }
+        mark.release();
+
+        assertThat(mark.read().orElseThrow().last()).isEqualTo(150);
+    }
 }
