@@ -14,6 +14,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ReplicaRoster;
+import io.quorate.wal.merge.Origin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +109,7 @@ final class RosterChanges {
         if (!newcomer.id().node().equals(old)) {
             leaving.or(() -> condition.expected().on(old)).ifPresent(expecting(seen.with(newcomer))::remove);
         } else {
-            leaving.ifPresent(gone -> progress.accept(gone.id() + " is gone; " + ReplicaRoster.OUTSTANDING_WRITES));
+            leaving.ifPresent(gone -> progress.accept(gone.id() + " is gone; " + Origin.OUTSTANDING_WRITES));
         }
         return seen.without(old).with(newcomer);
     }
@@ -208,7 +209,7 @@ final class RosterChanges {
         ReplicaRoster after = decide(arguments().put("remove", node.value()).put("version", before.version()));
         announce(after, after.peers());
         if (down) {
-            progress.accept(leaving.id() + " is down; " + ReplicaRoster.OUTSTANDING_WRITES);
+            progress.accept(leaving.id() + " is down; " + Origin.OUTSTANDING_WRITES);
             return;
         }
         try {

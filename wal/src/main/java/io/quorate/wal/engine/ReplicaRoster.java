@@ -3,7 +3,6 @@ package io.quorate.wal.engine;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
-import io.quorate.wal.merge.Origin;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +17,6 @@ import java.util.stream.Collectors;
  * @param joined each replica with the version that added it
  */
 public record ReplicaRoster(long version, Map<Peer, Long> joined) {
-
-    /** What an operator must know about a replica that is removed while it is away. */
-    public static final String OUTSTANDING_WRITES =
-            "writes that no other replica has are lost unless it returns with its disk: within " + Origin.GRACE.toDays()
-                    + " days they are merged, and later they are set aside for 'quorate salvage'";
 
     public ReplicaRoster {
         joined = Map.copyOf(joined);
