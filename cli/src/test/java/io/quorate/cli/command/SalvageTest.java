@@ -123,6 +123,8 @@ class SalvageTest {
 
         assertThatThrownBy(() -> nodes.host("n1").shards().setAsideAll("a test"))
                 .hasMessageContaining("cannot be set aside");
+        assertThatThrownBy(() -> nodes.host("n1").remove(new ShardId("s"), Generation.FIRST))
+                .isInstanceOf(IOException.class);
 
         nodes.stop("n1");
         start(1);

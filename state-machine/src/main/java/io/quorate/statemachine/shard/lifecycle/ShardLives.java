@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +50,10 @@ final class ShardLives {
 
     private final Map<UUID, ShardFile> files = new ConcurrentHashMap<>();
     private final Reopening reopening = new Reopening();
+
+    /** The reasons of the replicas that could not be set aside yet, by group. A removal must not delete them; guarded by this. */
+    private final Map<UUID, String> toSetAside = new HashMap<>();
+
     private final Reopening.Groups reopened = new Reopening.Groups() {
         @Override
         public Optional<String> open(UUID group) {
@@ -383,7 +388,9 @@ final class ShardLives {
     private void supersede(ShardFile file, Generation by) throws IOException {
         ShardDescriptor old = file.descriptor();
         Optional<Served> open = served.find(old.groupId());
-        if (old.generation().equals(by)
+        if (toSetAside.containsKey(old.groupId())) {
+            setAside(old, toSetAside.get(old.groupId()));
+        } else if (old.generation().equals(by)
                 || old.shard().equals(ShardId.METADATA)
                 || open.isPresent() && copies.isMergedInto(open.get().shard(), by)) {
             remove(file);
@@ -402,9 +409,11 @@ final class ShardLives {
         }
         boolean opened = file.state() == ShardFile.State.OPEN || file.state() == ShardFile.State.CREATING;
         if (opened && engine(shard).holds(shard.groupId())) {
+            toSetAside.put(shard.groupId(), reason);
             served.close(file.descriptor());
             copies.keep(file.descriptor(), engine(shard), reason);
         }
+        toSetAside.remove(shard.groupId());
         remove(file);
     }
 
