@@ -10,6 +10,9 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.SlotOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.wal.archive.Archive;
@@ -26,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -173,13 +175,10 @@ public final class ArchiveCommand extends CommandGroup {
                     .require(confirmed, "what shard " + shard() + " is told from now on is not archived");
             SlotCommand command = SlotCommand.of(Operation.DROP, SLOT);
             JsonNode answer = cluster().admin(output()::progress, admin -> {
-                boolean ended = LapseNotices.withdraw(admin, shard(), output());
                 try {
                     return admin.changeSlot(shard(), command);
                 } catch (AdminException e) {
-                    if (ended
-                            && Set.of("REFUSED", "UNKNOWN_SHARD")
-                                    .contains(e.error())) { // The slot went with the role of primary.
+                    if (hasEnded(admin, e) && LapseNotices.withdraw(admin, shard(), output())) {
                         return ClusterCalls.none().put("lsn", 0);
                     }
                     throw e;
@@ -188,6 +187,16 @@ public final class ArchiveCommand extends CommandGroup {
             output().print(
                             Map.of("shard", shard().value(), "lsn", answer.path("lsn")),
                             "shard " + shard() + " is archived no more");
+        }
+
+        /** Returns whether the slot could not be dropped because it went with the role of primary. */
+        private boolean hasEnded(ClusterAdmin admin, AdminException refusal) {
+            return refusal.error().equals("UNKNOWN_SHARD")
+                    || refusal.error().equals("REFUSED")
+                            && (admin.leader(shard()).path("standby").asBoolean()
+                                    || !SlotOperations.ask(NodeModules.calls(admin), shard())
+                                            .findValuesAsText("name")
+                                            .contains(SLOT));
         }
     }
 

@@ -50,7 +50,7 @@ public final class SalvageCommand extends CommandGroup {
         @Option(
                 names = "--data-directory",
                 paramLabel = "DIR",
-                description = "Use this data directory of a node instead of asking the cluster. The node need not run.")
+                description = "The data directory of a node, which need not run. Default: ask the cluster")
         private Path dataDirectory;
 
         abstract void run(SalvageSource source, Output out) throws IOException;
