@@ -14,7 +14,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.quorum.VoterSets;
-import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.AbsentReplicas;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -179,7 +179,7 @@ final class MemberRules {
         }
         Peer target = newcomers.memberOn(ranking.get(0).node(), role);
         String announced =
-                group.multiMaster && kind == Kind.REPLACE ? reason + "; " + Origin.OUTSTANDING_WRITES : reason;
+                group.multiMaster && kind == Kind.REPLACE ? reason + "; " + AbsentReplicas.OUTSTANDING_WRITES : reason;
         FailoverAction action =
                 new FailoverAction(kind, leaving, Optional.of(group.seen), Optional.of(target), announced, ranking);
         if (round.propose(action)) {

@@ -1,5 +1,6 @@
 package io.quorate.gossip.replication;
 
+import io.quorate.wal.merge.AbsentReplicas;
 import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
@@ -13,7 +14,7 @@ import java.util.TreeMap;
  * while it joins.
  */
 public final class AwaitedReplicas {
-    private static final long GRACE_MILLIS = Origin.GRACE.toMillis();
+    private static final long GRACE_MILLIS = AbsentReplicas.GRACE.toMillis();
 
     /** All that each returned replica has. */
     private final Map<Origin, VersionVector> offers = new TreeMap<>();

@@ -14,7 +14,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ReplicaRoster;
-import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.AbsentReplicas;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +109,7 @@ final class RosterChanges {
         if (!newcomer.id().node().equals(old)) {
             leaving.or(() -> condition.expected().on(old)).ifPresent(expecting(seen.with(newcomer))::remove);
         } else {
-            leaving.ifPresent(gone -> progress.accept(gone.id() + " is gone; " + Origin.OUTSTANDING_WRITES));
+            leaving.ifPresent(gone -> progress.accept(gone.id() + " is gone; " + AbsentReplicas.OUTSTANDING_WRITES));
         }
         return seen.without(old).with(newcomer);
     }
@@ -209,7 +209,7 @@ final class RosterChanges {
         ReplicaRoster after = decide(arguments().put("remove", node.value()).put("version", before.version()));
         announce(after, after.peers());
         if (down) {
-            progress.accept(leaving.id() + " is down; " + Origin.OUTSTANDING_WRITES);
+            progress.accept(leaving.id() + " is down; " + AbsentReplicas.OUTSTANDING_WRITES);
             return;
         }
         try {

@@ -5,7 +5,6 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
-import java.time.Duration;
 import java.util.Objects;
 
 /**
@@ -17,14 +16,6 @@ import java.util.Objects;
  *     that may have forgotten writes uses a random number above all versions instead
  */
 public record Origin(PeerId peer, long joined) implements Comparable<Origin> {
-    /** How long the members take the writes of a replica that was removed while it was away. */
-    public static final Duration GRACE = Duration.ofDays(7);
-
-    /** What an operator must know about a replica that is removed while it is away. */
-    public static final String OUTSTANDING_WRITES =
-            "writes that no other replica has are lost unless it returns with its disk: within " + GRACE.toDays()
-                    + " days they are merged, and later they are set aside for 'quorate salvage'";
-
     public Origin {
         Objects.requireNonNull(peer, "peer");
         if (joined < 0) {

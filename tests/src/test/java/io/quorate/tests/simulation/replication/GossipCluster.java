@@ -14,6 +14,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.merge.AbsentReplicas;
 import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.Origin;
@@ -226,7 +227,7 @@ final class GossipCluster {
 
     /** Moves all clocks past the time for which removed replicas are awaited. */
     void endGrace() {
-        epochMillis += 2 * Origin.GRACE.toMillis();
+        epochMillis += 2 * AbsentReplicas.GRACE.toMillis();
         graceEnded = true;
     }
 
