@@ -29,11 +29,17 @@ public interface ShardFencing {
     void reportProblems(int count);
 
     /** Returns the count that was reported last. */
-    int problems();
+    default int problems() {
+        return 0;
+    }
 
     /** Says which slots lead to the standby of a primary's guard, whose terms the shard cannot read. */
-    void cover(ShardGuard guard, Predicate<Slot> slots);
+    default void cover(ShardGuard guard, Predicate<Slot> slots) {
+        // By default, no slot is known to be covered or not, so nothing is sent to an empty standby.
+    }
 
     /** Returns whether a slot leads to the standby of this guard; empty until {@link #cover} was called for the guard. */
-    Optional<Boolean> covers(ShardGuard guard, Slot slot);
+    default Optional<Boolean> covers(ShardGuard guard, Slot slot) {
+        return Optional.empty();
+    }
 }

@@ -3,6 +3,9 @@ package io.quorate.wal.engine;
 import io.quorate.topology.Peer;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.MembershipException;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
 import java.io.IOException;
 import java.time.Duration;
@@ -75,7 +78,9 @@ public interface MultiMasterGroup {
     Fingerprint digest();
 
     /** Reads a snapshot of this replica's store. Snapshots with equal positions have equal fingerprints on all replicas. */
-    Fingerprint digest(ReplicaStore.View snapshot);
+    default Fingerprint digest(ReplicaStore.View snapshot) {
+        throw new ReadUnavailableException(RejectReason.INVALID, "this engine cannot compare its replicas");
+    }
 
     /** Writes a checkpoint, then deletes the part of the logs that it covers and that all replicas have. */
     void checkpoint() throws IOException;
@@ -101,7 +106,10 @@ public interface MultiMasterGroup {
      *     REFUSED} if the writes cannot be passed on, and {@code MEMBERS_CHANGED} if a newer roster has this replica. At the timeout, the
      *     fate is {@code BUSY} if a member is taking the writes, and otherwise {@code INDETERMINATE}
      */
-    CompletableFuture<Void> retire(ReplicaRoster current, Duration timeout);
+    default CompletableFuture<Void> retire(ReplicaRoster current, Duration timeout) {
+        return CompletableFuture.failedFuture(
+                new MembershipException("this engine cannot hand over the writes of a removed replica"));
+    }
 
     /** Returns the version of the roster that added this replica, or -1 while it waits to be added. */
     long joinedVersion();
