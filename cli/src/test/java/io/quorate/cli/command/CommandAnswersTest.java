@@ -86,6 +86,10 @@ class CommandAnswersTest {
         for (String call : List.of(
                 "init",
                 "status",
+                "verify orders",
+                "salvage list",
+                "salvage read orders-n2-5f3a9c01 --save " + directory.resolve("salvaged"),
+                "salvage discard orders-n2-5f3a9c01 --yes",
                 "nodes list",
                 "members",
                 "nodes add " + nodes.address(2),

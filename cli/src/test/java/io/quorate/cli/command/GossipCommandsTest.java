@@ -117,6 +117,9 @@ class GossipCommandsTest {
         shell.start("n1", "n3");
         assertThat(at(3, "conflicts list carts --token " + first + " --token " + token(second)))
                 .contains("ann\tcontext ", "apples\tn1", "pears\tn2");
+        // Another replica may have answered in place of n3, which has just started.
+        await().atMost(TwoClusters.PATIENCE)
+                .untilAsserted(() -> assertThat(at(3, "conflicts list carts")).contains("ann\tcontext "));
         String resolved = token(at(3, "conflicts resolve carts ann --set both"));
         assertThat(at(1, "conflicts list carts --token " + resolved)).doesNotContain("ann");
         assertThat(at(2, "kv get carts ann --token " + resolved)).isEqualTo("both");

@@ -4,7 +4,6 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.node.NodeDaemon;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
@@ -63,9 +62,9 @@ class NodeFailureReportsTest {
         run("nodes add " + nodes.address(2) + server);
         await().atMost(TIMEOUT).until(() -> daemon.node().host().isPresent());
         assertThat(health(port).statusCode()).isEqualTo(200);
-        CommandRun alone = attempt("status --server " + nodes.address(2));
-        assertThat(alone.status()).as("a node that knows no other").isEqualTo(ExitCode.UNAVAILABLE.status());
-        assertThat(alone.out()).contains("the cluster's metadata cannot be read");
+        await("a node without shards leads to the metadata").atMost(TIMEOUT).untilAsserted(() -> assertThat(
+                        attempt("status --server " + nodes.address(2)).out())
+                .containsPattern("meta +leader"));
 
         run("nodes remove n2 --yes" + server);
         await().atMost(TIMEOUT).until(() -> health(port).statusCode() == 503);

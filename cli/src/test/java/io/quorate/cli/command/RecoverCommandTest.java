@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.host.HostedShard;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,6 +105,10 @@ class RecoverCommandTest {
                 .as("what the sweep spares")
                 .anyMatch(group -> Files.isDirectory(directory.resolve("n1/chunks/" + group)));
         ok("slots drop orders archive --yes");
+        List<String> ofTheLostNode =
+                new ObjectMapper().readTree(ok("salvage list --json").out()).findValuesAsText("id");
+        assertThat(ofTheLostNode).isNotEmpty().allMatch(id -> id.contains("-n2-"));
+        ofTheLostNode.forEach(id -> ok("salvage discard " + id + " --yes"));
         ok("status");
     }
 

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +69,10 @@ class ReturningPeerTest {
     @BeforeEach
     void make() {
         cluster = new InProcessCluster(directory, List.of(Ledger::new), ReturningPeerTest::smallMessages);
+        // Log comparisons pass through a Partition, and would tell both cut-off peers not to hold an election.
+        for (String node : List.of("n1", "n2", "n3", "n4")) {
+            cluster.intercept(node, Partition.refusing("quorate.Engine/Call", new AtomicBoolean(true)));
+        }
     }
 
     @AfterEach

@@ -233,6 +233,6 @@ class NodeRemovalTest {
         assertThat(admin.shards().path("shards")).hasSize(1);
         assertThat(listed()).containsExactly("n1", "n2");
         nodes.start("n3");
-        assertThat(awaitDismissed("n3")).contains("no shard needs what it keeps");
+        assertThat(awaitDismissed("n3")).contains("was removed from the cluster", "quorate salvage list");
     }
 }

@@ -8,6 +8,8 @@ import io.quorate.failover.recovery.RecoveryResult;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
+import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
@@ -201,7 +203,11 @@ class SoleSurvivorTest {
     private static void assertOldMajorityIsFenced(LossScenario cluster, ShardId shard) throws IOException {
         cluster.stop("n1");
         cluster.start("n2 n3");
-        cluster.put(shard, 9, 10, "n2"); // Nothing can stop them while they reach no survivor.
+        // Nothing can stop them while they reach no survivor, but only a new client would use their generation.
+        try (QuorateClient uninformed = QuorateClient.create(
+                ClientConfig.of(cluster.nodes.address("n2")).withTimeout(Nodes.PATIENCE))) {
+            KvClient.of(uninformed.shard(shard)).put(Bytes.utf8("k9"), Bytes.utf8("written by the lost nodes"));
+        }
         cluster.start("n1");
         for (String lost : List.of("n2", "n3")) {
             Awaitility.await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
