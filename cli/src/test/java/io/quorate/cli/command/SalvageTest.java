@@ -94,7 +94,7 @@ class SalvageTest {
             nodes.run("snapshot take " + engine);
             nodes.run("kv put " + engine + " late logged");
 
-            nodes.host("n1").remove(new ShardId(engine), Generation.FIRST.recovered());
+            nodes.host("n1").shards().remove(new ShardId(engine), Generation.FIRST.recovered());
 
             assertThat(nodes.replica("n1", engine)).isEmpty();
         }
@@ -123,7 +123,7 @@ class SalvageTest {
 
         assertThatThrownBy(() -> nodes.host("n1").shards().setAsideAll("a test"))
                 .hasMessageContaining("cannot be set aside");
-        assertThatThrownBy(() -> nodes.host("n1").remove(new ShardId("s"), Generation.FIRST))
+        assertThatThrownBy(() -> nodes.host("n1").shards().remove(new ShardId("s"), Generation.FIRST))
                 .isInstanceOf(IOException.class);
 
         nodes.stop("n1");

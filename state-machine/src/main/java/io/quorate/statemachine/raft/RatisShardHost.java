@@ -226,12 +226,13 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      * asks to found that life comes late.
      */
     public void remove(ShardDescriptor descriptor) throws IOException {
+        host.delete(descriptor.shard(), descriptor.generation());
         host.remove(descriptor);
     }
 
     /** As {@link #remove(ShardId)}, but a later life of the shard than the last one named is left alone. */
     public void remove(ShardId shard, Generation last) throws IOException {
-        host.remove(shard, last);
+        host.delete(shard, last);
     }
 
     /** From now on other nodes that ask hear that this one is about to stop, so that none hands leadership to it. */

@@ -126,11 +126,7 @@ class RemovalTest {
 
             cluster.open(node, shard);
 
-            // The leader sends to a removed peer for a moment longer, so a new segment may have the same name.
-            assertThat(current.resolve("log_inprogress_0"))
-                    .satisfiesAnyOf(segment -> assertThat(segment).doesNotExist(), segment -> assertThat(segment)
-                            .content(StandardCharsets.ISO_8859_1)
-                            .doesNotContain("half a segment"));
+            assertThat(current.resolve("log_inprogress_0")).doesNotExist();
             cluster.leader(shard).membership().put(leaving, PATIENCE).join();
             Replicas.assertEqualState(cluster, shard);
             assertThat(Replicas.problems(cluster, shard)).isEmpty();

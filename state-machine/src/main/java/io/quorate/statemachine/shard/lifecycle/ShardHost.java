@@ -273,6 +273,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return lives.copyAside(shard, reason);
     }
 
+    /** Deletes the replica of any generation up to the last one, and sets nothing aside; may be repeated. */
+    public void delete(ShardId shard, Generation last) throws IOException {
+        lives.delete(shard, last);
+    }
+
     /** Sets all replicas aside except that of the metadata. */
     public void setAsideAll(String reason) throws IOException {
         lives.setAsideAll(reason);

@@ -401,6 +401,16 @@ final class ShardLives {
         }
     }
 
+    /** As {@link ShardHost#delete}. */
+    synchronized void delete(ShardId shard, Generation last) throws IOException {
+        for (ShardFile file : lives(shard)) {
+            if (file.descriptor().generation().compareTo(last) <= 0) {
+                remove(file);
+                toSetAside.remove(file.descriptor().groupId());
+            }
+        }
+    }
+
     /** As {@link ShardHost#setAside}. */
     synchronized void setAside(ShardDescriptor shard, String reason) throws IOException {
         ShardFile file = files.get(shard.groupId());
