@@ -126,7 +126,8 @@ export function removeReplica(name, node) {
  * @param {string} node
  */
 function riskOfRemoval(shard, node) {
-  if (isMultiMaster(shard)) return `If ${node} does not answer, the writes that only it has are lost, unless it returns with its disk.`;
+  if (isMultiMaster(shard))
+    return `If ${node} does not answer, the writes that only it has are lost, unless it returns with its disk.`;
   const remaining = votersOf(shard).filter((each) => each.node !== node);
   if (remaining.length === votersOf(shard).length) return undefined;
   const working = remaining.filter(isWorking).length;
