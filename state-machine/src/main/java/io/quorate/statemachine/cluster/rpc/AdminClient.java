@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.access.PermissionDeniedException;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AccessGate;
@@ -92,6 +94,11 @@ public final class AdminClient implements AutoCloseable {
             throw new AdminException(failed.error(), failed.message());
         }
         return parse(((AdminReply.Done) reply).json(), address);
+    }
+
+    /** Calls a declared operation, with the same errors. */
+    public <Q, R> R call(String address, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        return AdminJson.read(call(address, operation.name(), AdminJson.write(request), timeout), operation.reply());
     }
 
     private static JsonNode parse(Bytes json, String address) {

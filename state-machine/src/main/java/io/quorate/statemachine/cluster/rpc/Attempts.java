@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
@@ -35,12 +34,12 @@ public final class Attempts {
      * Tries again what failed for a reason that passes, and what was not confirmed: the operations look at how things are before they
      * change anything.
      */
-    public static JsonNode eventually(long deadline, String what, Supplier<JsonNode> attempt) {
+    public static <T> T eventually(long deadline, String what, Supplier<T> attempt) {
         return eventually(() -> deadline, what, attempt);
     }
 
     /** The same with a deadline that may move while it is tried. */
-    public static JsonNode eventually(LongSupplier deadline, String what, Supplier<JsonNode> attempt) {
+    public static <T> T eventually(LongSupplier deadline, String what, Supplier<T> attempt) {
         AdminException before = null;
         long began = System.nanoTime();
         while (true) {
@@ -58,7 +57,7 @@ public final class Attempts {
     }
 
     /** Retries a call to one node until the deadline, but only until {@code reachBy} if no attempt has reached that node. */
-    public static JsonNode eventuallyIfReached(long reachBy, long deadline, String what, Supplier<JsonNode> attempt) {
+    public static <T> T eventuallyIfReached(long reachBy, long deadline, String what, Supplier<T> attempt) {
         AtomicLong until = new AtomicLong(Math.min(reachBy, deadline));
         return eventually(until::get, what, () -> {
             try {

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.core.SeedPoll;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
@@ -150,6 +152,32 @@ public final class ClusterCalls implements AutoCloseable {
         }
         call(address, "hello", none(), timeout);
         return call(address, operation, arguments, timeout);
+    }
+
+    public <Q, R> R call(String address, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        return AdminJson.read(call(address, operation.name(), AdminJson.write(request), timeout), operation.reply());
+    }
+
+    public <Q, R> R call(Peer peer, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        return AdminJson.read(call(peer, operation.name(), AdminJson.write(request), timeout), operation.reply());
+    }
+
+    public <Q, R> R callChecked(String address, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        return AdminJson.read(
+                callChecked(address, operation.name(), AdminJson.write(request), timeout), operation.reply());
+    }
+
+    public <Q, R> R callChecked(Peer peer, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        return AdminJson.read(
+                callChecked(peer, operation.name(), AdminJson.write(request), timeout), operation.reply());
+    }
+
+    public <Q, R> R onLeader(ShardId shard, AdminOperation<Q, R> operation, Q request, long deadline) {
+        return AdminJson.read(onLeader(shard, operation.name(), AdminJson.write(request), deadline), operation.reply());
+    }
+
+    public <Q, R> R callLong(Peer peer, AdminOperation<Q, R> operation, Q request, long deadline) {
+        return AdminJson.read(callLong(peer, operation.name(), AdminJson.write(request), deadline), operation.reply());
     }
 
     /** As {@link AdminClient#sendAs}. */
@@ -492,8 +520,8 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     /** Makes a call that may take long, and does something else once a second until it is answered. */
-    public JsonNode watched(Supplier<JsonNode> call, Runnable eachSecond) {
-        CompletableFuture<JsonNode> answer = CompletableFuture.supplyAsync(call, asking);
+    public <T> T watched(Supplier<T> call, Runnable eachSecond) {
+        CompletableFuture<T> answer = CompletableFuture.supplyAsync(call, asking);
         while (true) {
             try {
                 return answer.get(1, TimeUnit.SECONDS);
@@ -531,7 +559,7 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     /** As {@link Attempts#eventually}. */
-    public JsonNode eventually(long deadline, String what, Supplier<JsonNode> attempt) {
+    public <T> T eventually(long deadline, String what, Supplier<T> attempt) {
         return Attempts.eventually(deadline, what, attempt);
     }
 

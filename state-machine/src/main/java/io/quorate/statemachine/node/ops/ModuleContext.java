@@ -1,7 +1,10 @@
 package io.quorate.statemachine.node.ops;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -10,6 +13,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.wal.membership.MembershipService;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -58,6 +62,19 @@ public interface ModuleContext {
 
     /** As {@link #serveRead}, but each call is written to the audit log. */
     void serveChange(String operation, UnaryOperator<JsonNode> handler);
+
+    /** Serves a declared operation. */
+    default <Q, R> void serve(AdminOperation<Q, R> operation, Function<Q, R> handler) {
+        UnaryOperator<JsonNode> bound =
+                json -> AdminJson.write(handler.apply(AdminJson.read(json, operation.request())));
+        if (operation.audited()) {
+            serveChange(operation.name(), bound);
+        } else if (operation.role() == AccessRole.READER) {
+            serveToReaders(operation.name(), bound);
+        } else {
+            serveRead(operation.name(), bound);
+        }
+    }
 
     /** Adds a field to the node's answer to a {@code status} of all its shards. */
     void addToStatus(String field, Supplier<JsonNode> value);

@@ -19,6 +19,8 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.AdminBinding;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminRecipient;
@@ -175,6 +177,13 @@ public final class NodeOperations implements AdminHandler {
         changes.put(AdminProtocol.ROSTER_DROP, replicas::drop);
         changes.put("checkpoint", this::checkpoint);
         reads.put("verify", arguments -> VerifyOperations.answer(shards(), replica(arguments), arguments));
+    }
+
+    private <Q, R> void serve(AdminOperation<Q, R> operation, Function<Q, R> handler) {
+        add(
+                operation.name(),
+                json -> AdminJson.write(handler.apply(AdminJson.read(json, operation.request()))),
+                operation.audited());
     }
 
     /** Adds a module's operation, and returns what removes it. */

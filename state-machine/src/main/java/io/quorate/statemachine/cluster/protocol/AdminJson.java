@@ -1,0 +1,121 @@
+package io.quorate.statemachine.cluster.protocol;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.type.LogicalType;
+import io.quorate.statemachine.service.AdminException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Binds the records of the admin protocol to JSON. Unknown fields are ignored. An absent or null field reads as zero, false, an empty
+ * collection or an empty {@link Optional}; a field of any other type is required. An empty {@code Optional} is not written.
+ */
+public final class AdminJson {
+    /** Marks a text that reads as empty if it is absent. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @JacksonAnnotationsInside
+    @JsonSetter(nulls = Nulls.AS_EMPTY)
+    public @interface OrEmpty {}
+
+    /** Marks an {@link Optional} that is written as null if it is empty. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @JacksonAnnotationsInside
+    @JsonInclude(JsonInclude.Include.ALWAYS)
+    public @interface OrNull {}
+
+    /** Marks a field that is not written if it is zero, false or empty. */
+    @Retention(RetentionPolicy.RUNTIME)
+    @JacksonAnnotationsInside
+    @JsonSetter(nulls = Nulls.AS_EMPTY)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    public @interface IfSet {}
+
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .addModule(new ValueBindings().module())
+            .annotationIntrospector(new AbsentFields())
+            .defaultPropertyInclusion(
+                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
+            .withConfigOverride(
+                    Optional.class,
+                    type -> type.setIncludeAsProperty(JsonInclude.Value.construct(JsonInclude.Include.NON_EMPTY, null)))
+            .withCoercionConfig(LogicalType.Textual, text -> List.of(
+                            CoercionInputShape.Integer, CoercionInputShape.Float, CoercionInputShape.Boolean)
+                    .forEach(shape -> text.setCoercion(shape, CoercionAction.Fail)))
+            .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
+            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+            .build();
+
+    private AdminJson() {}
+
+    /** Returns the JSON form of a record, or of a list of records. */
+    public static <T extends JsonNode> T write(Object value) {
+        return MAPPER.valueToTree(value);
+    }
+
+    /** @throws AdminException {@code INVALID}, naming the field, if the JSON does not fit the type */
+    public static <T> T read(JsonNode json, Class<T> type) {
+        try {
+            return MAPPER.treeToValue(json.isMissingNode() || json.isNull() ? MAPPER.createObjectNode() : json, type);
+        } catch (JsonProcessingException e) {
+            throw e.getCause() instanceof AdminException refusal
+                    ? refusal
+                    : new AdminException("INVALID", describe(e), e);
+        }
+    }
+
+    private static String describe(JsonProcessingException failure) {
+        if (failure.getCause() instanceof IllegalArgumentException refusal) {
+            return refusal.getMessage();
+        }
+        if (!(failure instanceof JsonMappingException mapping)
+                || mapping.getPath().isEmpty()) {
+            return "a JSON object is expected: " + failure.getOriginalMessage();
+        }
+        String field = mapping.getPath().stream()
+                .map(JsonMappingException.Reference::getFieldName)
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining("."));
+        return "field '" + field + "' "
+                + (failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null
+                        ? "is missing or " + ValueBindings.describeMismatch(mismatch.getTargetType())
+                        : "is invalid: " + failure.getOriginalMessage());
+    }
+
+    private static final class AbsentFields extends JacksonAnnotationIntrospector {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public JsonSetter.Value findSetterInfo(Annotated field) {
+            JavaType type = field.getType();
+            boolean optional = field.hasAnnotation(JsonSetter.class)
+                    || type.isPrimitive()
+                    || type.isContainerType()
+                    || type.hasRawClass(Optional.class);
+            return JsonSetter.Value.construct(optional ? Nulls.AS_EMPTY : Nulls.FAIL, Nulls.FAIL);
+        }
+    }
+}

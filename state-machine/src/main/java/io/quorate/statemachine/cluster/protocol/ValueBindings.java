@@ -1,0 +1,167 @@
+package io.quorate.statemachine.cluster.protocol;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.Generation;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.VersionRange;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** The JSON forms of the value types in admin records. Those that are objects may be {@code @JsonUnwrapped}. */
+final class ValueBindings {
+    private static final Set<Class<?>> TEXTS =
+            Set.of(String.class, ShardId.class, NodeId.class, PeerId.class, ClusterId.class, Bytes.class);
+
+    private final SimpleModule module = new SimpleModule();
+
+    SimpleModule module() {
+        bind(ShardId.class, String.class, ShardId::value, ShardId::new);
+        bind(NodeId.class, String.class, NodeId::value, NodeId::new);
+        bind(PeerId.class, String.class, PeerId::toString, PeerId::parse);
+        bind(ClusterId.class, String.class, ClusterId::toString, ClusterId::parse);
+        bind(
+                Bytes.class,
+                String.class,
+                bytes -> Base64.getEncoder().encodeToString(bytes.toArray()),
+                text -> Bytes.wrap(Base64.getDecoder().decode(text)));
+        bind(Lsn.class, Long.class, Lsn::value, Lsn::new);
+        bind(Generation.class, Long.class, Generation::value, Generation::new);
+        bind(Peer.class, JsonNode.class, DescriptorJson::write, DescriptorJson::readPeer);
+        bind(ShardDescriptor.class, JsonNode.class, DescriptorJson::write, DescriptorJson::readDescriptor);
+        bind(VersionRange.class, JsonNode.class, DescriptorJson::write, DescriptorJson::readRange);
+        bind(
+                Consensus.class,
+                JsonNode.class,
+                engine -> DescriptorJson.putConsensus(DescriptorJson.object(), engine),
+                DescriptorJson::readConsensus);
+        return module.addSerializer(Optional.class, new Writer<>(value -> ((Optional<?>) value).orElse(null), false))
+                .addDeserializer(Optional.class, new OptionalReader(null));
+    }
+
+    static String describeMismatch(Class<?> type) {
+        if (type.isEnum()) {
+            return "none of " + Arrays.toString(type.getEnumConstants());
+        }
+        if (type == boolean.class || type == Boolean.class) {
+            return "neither true nor false";
+        }
+        if (type.isPrimitive()
+                || Number.class.isAssignableFrom(type)
+                || type == Lsn.class
+                || type == Generation.class) {
+            return "no number";
+        }
+        return TEXTS.contains(type) ? "no text" : Collection.class.isAssignableFrom(type) ? "no list" : "no object";
+    }
+
+    private <T, J> void bind(Class<T> type, Class<J> form, Function<T, J> write, Function<J, T> read) {
+        module.addSerializer(type, new Writer<>(write, false)).addDeserializer(type, new Reader<>(form, read));
+    }
+
+    private static final class Writer<T> extends JsonSerializer<T> {
+        private final Function<T, ?> write;
+        private final boolean unwrapped;
+
+        Writer(Function<T, ?> write, boolean unwrapped) {
+            this.write = write;
+            this.unwrapped = unwrapped;
+        }
+
+        @Override
+        public void serialize(T value, JsonGenerator out, SerializerProvider provider) throws IOException {
+            if (!unwrapped) {
+                provider.defaultSerializeValue(write.apply(value), out);
+                return;
+            }
+            for (Map.Entry<String, JsonNode> field : ((JsonNode) write.apply(value)).properties()) {
+                provider.defaultSerializeField(field.getKey(), field.getValue(), out);
+            }
+        }
+
+        @Override
+        public boolean isEmpty(SerializerProvider provider, T value) {
+            return Optional.empty().equals(value);
+        }
+
+        @Override
+        public JsonSerializer<T> unwrappingSerializer(NameTransformer names) {
+            return new Writer<>(write, true);
+        }
+
+        @Override
+        public boolean isUnwrappingSerializer() {
+            return unwrapped;
+        }
+    }
+
+    private static final class Reader<T, J> extends JsonDeserializer<T> {
+        private final Class<J> form;
+        private final Function<J, T> read;
+
+        Reader(Class<J> form, Function<J, T> read) {
+            this.form = form;
+            this.read = read;
+        }
+
+        @Override
+        public T deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            J value = context.readValue(in, form);
+            return DescriptorJson.parse(() -> read.apply(value));
+        }
+
+        @Override
+        public JsonDeserializer<T> unwrappingDeserializer(NameTransformer names) {
+            // Jackson unwraps a field only if it gets another instance here.
+            return new Reader<>(form, read);
+        }
+    }
+
+    private static final class OptionalReader extends JsonDeserializer<Optional<?>> implements ContextualDeserializer {
+        private final JavaType content;
+
+        OptionalReader(JavaType content) {
+            this.content = content;
+        }
+
+        @Override
+        public JsonDeserializer<?> createContextual(DeserializationContext context, BeanProperty field) {
+            return new OptionalReader(context.getContextualType().containedType(0));
+        }
+
+        @Override
+        public Optional<?> deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            return Optional.ofNullable(context.readValue(in, content));
+        }
+
+        @Override
+        public Optional<?> getNullValue(DeserializationContext context) {
+            return Optional.empty();
+        }
+    }
+}
