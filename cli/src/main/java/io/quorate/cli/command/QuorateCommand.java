@@ -1,6 +1,5 @@
 package io.quorate.cli.command;
 
-import io.quorate.cli.command.bench.BenchCommand;
 import io.quorate.cli.command.certs.CertsCommand;
 import io.quorate.cli.command.cluster.FailoverCommand;
 import io.quorate.cli.command.cluster.InitCommand;
@@ -29,7 +28,10 @@ import io.quorate.cli.command.recovery.SalvageCommand;
 import io.quorate.cli.command.recovery.StandbyCommand;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.wal.WalCommand;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
 import picocli.CommandLine.Command;
 
 /** The root: teaches, and has no action of its own. */
@@ -86,19 +88,26 @@ final class QuorateCommand extends CommandGroup {
             WalCommand.class,
             DevCommand.class,
             CertsCommand.class,
-            DemoCommand.class,
-            BenchCommand.class,
-            CompletionCommand.class);
+            DemoCommand.class);
 
     /** Returns the command that the first argument names, or all commands if it names none or the completion, which lists them. */
     static List<Class<?>> subcommandsFor(String... args) {
-        for (Class<?> command : SUBCOMMANDS) {
-            if (args.length > 0
-                    && command != CompletionCommand.class
-                    && command.getAnnotation(Command.class).name().equals(args[0])) {
-                return List.of(command);
-            }
-        }
-        return SUBCOMMANDS;
+        return named(SUBCOMMANDS, args).orElseGet(() -> {
+            // Other jars add commands, as quorate-bench does. Built-in commands skip the search, which opens every jar.
+            List<Class<?>> all = new ArrayList<>(SUBCOMMANDS);
+            ServiceLoader.load(CommandGroup.class, QuorateCommand.class.getClassLoader()).stream()
+                    .forEach(group -> all.add(group.type()));
+            Optional<List<Class<?>>> added = named(all, args);
+            all.add(CompletionCommand.class);
+            return added.orElse(all);
+        });
+    }
+
+    private static Optional<List<Class<?>>> named(List<Class<?>> commands, String... args) {
+        return commands.stream()
+                .filter(command -> args.length > 0
+                        && command.getAnnotation(Command.class).name().equals(args[0]))
+                .findFirst()
+                .map(command -> List.of(command));
     }
 }

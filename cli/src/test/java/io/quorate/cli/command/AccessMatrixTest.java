@@ -15,15 +15,15 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.net.ConnectionProblem;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.TlsFiles;
-import io.quorate.statemachine.service.AccessGate;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.service.QuorateMethods;
 import io.quorate.statemachine.wire.ClientRequest;
 import io.quorate.statemachine.wire.RequestCodec;
 import io.quorate.statemachine.wire.ResponseCodec;
@@ -194,7 +194,7 @@ class AccessMatrixTest {
             AccessRole needed = SERVICES.get(method.getServiceName());
             for (Holder holder : HOLDERS) {
                 Status status = new RawCall(holder.channel(), method.getFullMethodName()).finish();
-                assertThat(AccessGate.isRefusal(status))
+                assertThat(ConnectionProblem.isRefusal(status))
                         .as("%s by %s: %s", method.getFullMethodName(), holder.name(), status)
                         .isEqualTo(!holder.has(needed));
                 if (holder.has(needed)) {
@@ -320,7 +320,7 @@ class AccessMatrixTest {
     private static Optional<RejectReason> rejection(Holder holder, int protocol, ClientRequest request) {
         RawCall call = new RawCall(holder.channel(), QuorateMethods.STREAM.getFullMethodName())
                 .send(RequestCodec.encode(List.of(new ClientRequest.Hello(protocol, Optional.empty()), request)));
-        if (AccessGate.isRefusal(call.finish())) {
+        if (ConnectionProblem.isRefusal(call.finish())) {
             assertThat(call.answers()).isEmpty();
             return Optional.of(RejectReason.PERMISSION_DENIED);
         }

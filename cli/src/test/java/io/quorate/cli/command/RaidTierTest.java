@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.bench.load.LogAppends;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
@@ -28,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,7 +115,7 @@ class RaidTierTest {
             Lsn first = new Lsn(created.path("lsn").asLong() + 1);
             try (QuorateClient client = QuorateClient.create(
                     ClientConfig.of(cluster.nodes().servers(3).split(",")).withTimeout(PATIENCE))) {
-                new LogAppends(client.shard(EVENTS), VALUE_BYTES, 16).run(sent -> sent < ENTRIES);
+                append(client.shard(EVENTS));
             }
             cluster.json(ExitCode.OK, "raid", "tier", "events", "--redundancy", "raid5:2+1", "--copies", "0B");
             await().atMost(PATIENCE)
@@ -163,6 +167,18 @@ class RaidTierTest {
             await().atMost(PATIENCE).until(() -> cluster.json(ExitCode.OK, "raid", "status", "events")
                     .path("files")
                     .isEmpty());
+        }
+    }
+
+    private static void append(ShardClient shard) {
+        byte[] value = new byte[VALUE_BYTES];
+        new SplittableRandom(1).nextBytes(value);
+        Bytes command = LogCommand.append(Bytes.wrap(value)).encode();
+        for (int sent = 0; sent < ENTRIES; sent += 16) {
+            assertThat(Stream.generate(() -> shard.append(command))
+                            .limit(Math.min(16, ENTRIES - sent))
+                            .toList())
+                    .allSatisfy(outcome -> assertThat(outcome.join()).isInstanceOf(AppendOutcome.Committed.class));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.cli.command;
 
-import io.quorate.statemachine.service.QuorateMethods;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,7 @@
 package io.quorate.cli.compatibility;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,7 +10,7 @@ import java.util.stream.Stream;
 
 /** Finds the files that earlier builds recorded. */
 final class Baselines {
-    static final Path DIRECTORY = Path.of("src", "test", "compatibility");
+    static final Path DIRECTORY = Path.of("..", "cli", "src", "test", "compatibility");
 
     private Baselines() {}
 
@@ -23,6 +25,18 @@ final class Baselines {
                 throw new IOException("no directory in " + DIRECTORY.toAbsolutePath() + " has a file " + name);
             }
             return files;
+        }
+    }
+
+    /** Fails if the snapshot lacks anything that a file of this name promises. */
+    static void assertNoBreak(String name, Snapshot current) throws IOException {
+        for (Path file : named(name)) {
+            List<String> breaks = current.breaksSince(Files.readAllLines(file));
+            assertThat(breaks)
+                    .withFailMessage(
+                            "Scripts that rely on %s would break. Keep the old form beside the new one:%n  %s",
+                            file, String.join(System.lineSeparator() + "  ", breaks))
+                    .isEmpty();
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.client;
 
-import io.quorate.statemachine.raft.compat.RatisCompatibility;
+import io.quorate.statemachine.net.RatisVersions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +39,7 @@ public final class ClientThreads implements AutoCloseable {
         try {
             return new ClientThreads(NettyUtils.newEventLoopGroup("quorate-client", threads, true));
         } catch (NoClassDefFoundError | IncompatibleClassChangeError e) {
-            throw RatisCompatibility.explain(e);
+            throw RatisVersions.explain(e);
         }
     }
 

@@ -2,9 +2,8 @@ package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
-import io.quorate.statemachine.service.AccessGate;
-import io.quorate.statemachine.service.ConnectionProblem;
-import io.quorate.statemachine.service.QuorateMethods;
+import io.quorate.statemachine.net.ConnectionProblem;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.wire.ClientRequest;
 import io.quorate.statemachine.wire.RequestCodec;
 import io.quorate.statemachine.wire.ResponseCodec;
@@ -311,7 +310,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
             String why = "connection to node " + address + ": "
                     + ConnectionProblem.of(status, welcome.isPresent()).text();
             lose(why);
-            if (AccessGate.isRefusal(status)) {
+            if (ConnectionProblem.isRefusal(status)) {
                 loop.denied(address, why);
             }
         });

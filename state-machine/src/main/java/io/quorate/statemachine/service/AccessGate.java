@@ -2,6 +2,7 @@ package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.net.TokenHeader;
 import java.security.cert.X509Certificate;
 import java.util.Map;
@@ -54,13 +55,6 @@ public final class AccessGate implements ServerInterceptor {
         } catch (SSLPeerUnverifiedException withoutCertificate) {
             return Optional.empty();
         }
-    }
-
-    /** Returns whether a call ended because a gate refused its caller. */
-    public static boolean isRefusal(Status status) {
-        // The engines' transport has the same code for a node of another cluster.
-        return (status.getCode() == Status.Code.PERMISSION_DENIED || status.getCode() == Status.Code.UNAUTHENTICATED)
-                && String.valueOf(status.getDescription()).startsWith("permission denied: ");
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.wire.AdminCall;
 import io.quorate.statemachine.wire.AdminReply;
 import io.quorate.statemachine.wire.WireMessage;

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.statemachine.net.QuorateMethods;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 

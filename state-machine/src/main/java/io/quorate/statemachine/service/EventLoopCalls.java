@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.transport.EngineTransport;
 import java.util.concurrent.Executor;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;

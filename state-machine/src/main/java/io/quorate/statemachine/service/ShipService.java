@@ -2,6 +2,7 @@ package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ShipAnswer;

@@ -2,11 +2,10 @@ package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.access.PermissionDeniedException;
+import io.quorate.statemachine.net.ConnectionProblem;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.TlsFiles;
-import io.quorate.statemachine.service.AccessGate;
-import io.quorate.statemachine.service.ConnectionProblem;
-import io.quorate.statemachine.service.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.ship.ShipAnswer;
@@ -86,7 +85,7 @@ final class GrpcStandbyLink extends ClientCall.Listener<WireMessage> implements 
         String why = "node at " + address + ": "
                 + ConnectionProblem.of(status, reached).text();
         lose(
-                AccessGate.isRefusal(status)
+                ConnectionProblem.isRefusal(status)
                         ? new StandbyLostException(why, new PermissionDeniedException(why))
                         : new StandbyLostException(why));
     }

@@ -1,10 +1,10 @@
 package io.quorate.statemachine.stripe;
 
+import io.quorate.statemachine.net.ConnectionProblem;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.ChunkService;
-import io.quorate.statemachine.service.ConnectionProblem;
-import io.quorate.statemachine.service.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;

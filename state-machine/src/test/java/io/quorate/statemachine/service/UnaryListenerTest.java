@@ -2,6 +2,7 @@ package io.quorate.statemachine.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.service.QuorateMethods;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;

@@ -1,7 +1,7 @@
 package io.quorate.tests.cluster;
 
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.raft.GrpcWiring;
-import io.quorate.statemachine.service.QuorateMethods;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.ShipAnswer;

@@ -10,10 +10,9 @@ import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
-import io.quorate.statemachine.service.AccessGate;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.service.ConnectionProblem;
-import io.quorate.statemachine.service.QuorateMethods;
+import io.quorate.statemachine.net.ConnectionProblem;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.wire.AdminCall;
 import io.quorate.statemachine.wire.AdminReply;
 import io.quorate.statemachine.wire.WireMessage;
@@ -77,7 +76,7 @@ public final class AdminClient implements AutoCloseable {
         try {
             answer = ClientCalls.blockingUnaryCall(channel, QuorateMethods.ADMIN, options, request);
         } catch (StatusRuntimeException e) {
-            if (AccessGate.isRefusal(e.getStatus())) {
+            if (ConnectionProblem.isRefusal(e.getStatus())) {
                 throw new AdminException(
                         PermissionDeniedException.ERROR,
                         "node at " + address + ": " + e.getStatus().getDescription(),

@@ -1,15 +1,13 @@
 package io.quorate.statemachine.raft.compat;
 
+import io.quorate.statemachine.net.RatisVersions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
-import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,50 +57,11 @@ final class RatisClasses {
         if (file == null) {
             return Optional.empty();
         }
-        try (InputStream in = open(file)) {
+        try (InputStream in = RatisVersions.open(file)) {
             return Optional.of(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
             log.warn("cannot read {}, so its texts are not checked", file, e);
             return Optional.empty();
         }
-    }
-
-    /**
-     * Returns the version of an artifact, if the jar that supplies one of its classes has Maven's metadata for it. The manifest is
-     * not used, because in a repackaged jar it has the application's version; metadata in other jars describes another copy.
-     */
-    static Optional<String> version(String artifact, String name) {
-        String file = fileOf(name);
-        String source = String.valueOf(LOADER.getResource(file));
-        if (!source.endsWith(file)) {
-            return Optional.empty();
-        }
-        String metadata = "META-INF/maven/org.apache.ratis/" + artifact + "/pom.properties";
-        String wanted = source.substring(0, source.length() - file.length()) + metadata;
-        try {
-            for (URL candidate : Collections.list(LOADER.getResources(metadata))) {
-                if (candidate.toString().equals(wanted)) {
-                    return versionIn(candidate);
-                }
-            }
-        } catch (IOException e) {
-            log.warn("cannot read {}, so the version is not checked", wanted, e);
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<String> versionIn(URL metadata) throws IOException {
-        Properties properties = new Properties();
-        try (InputStream in = open(metadata)) {
-            properties.load(in);
-        }
-        return Optional.ofNullable(properties.getProperty("version"));
-    }
-
-    /** Bypasses the JDK's cache of jar files, which would keep the jar open after its class loader is closed. */
-    private static InputStream open(URL resource) throws IOException {
-        URLConnection connection = resource.openConnection();
-        connection.setUseCaches(false);
-        return connection.getInputStream();
     }
 }

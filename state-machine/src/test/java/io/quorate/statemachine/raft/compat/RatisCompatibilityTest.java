@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.net.RatisVersions;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.raft.QuorateStateMachine;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Plants mismatches in a copy of Ratis' server jar, which a separate class loader finds before the real one. */
 class RatisCompatibilityTest {
     private static final String ACCEPTED = "accepted";
-    private static final String VERSION = "version=" + RatisCompatibility.SUPPORTED;
+    private static final String VERSION = "version=" + RatisVersions.SUPPORTED;
 
     @TempDir
     Path directory;
@@ -83,7 +84,7 @@ class RatisCompatibilityTest {
     private Path alteredJar(Map<String, String> replacements) throws IOException {
         Path altered = directory.resolve("altered.jar");
         Path original = classPath().stream()
-                .filter(jar -> jar.endsWith("ratis-server-" + RatisCompatibility.SUPPORTED + ".jar"))
+                .filter(jar -> jar.endsWith("ratis-server-" + RatisVersions.SUPPORTED + ".jar"))
                 .findFirst()
                 .orElseThrow();
         try (ZipInputStream in = new ZipInputStream(Files.newInputStream(original));
@@ -134,8 +135,7 @@ class RatisCompatibilityTest {
 
     @Test
     void theRatisOfTheBuildIsTheSupportedOne() throws IOException {
-        assertThat(RatisClasses.version("ratis-server", "server.impl.RaftServerImpl"))
-                .contains(RatisCompatibility.SUPPORTED);
+        assertThat(RatisVersions.versions()).containsEntry("ratis-server", RatisVersions.SUPPORTED);
         RatisCompatibility.checkForNode();
         RatisCompatibility.checkForOwnServer();
     }

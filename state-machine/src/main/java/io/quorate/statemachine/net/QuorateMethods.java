@@ -1,14 +1,14 @@
-package io.quorate.statemachine.service;
+package io.quorate.statemachine.net;
 
 import io.quorate.statemachine.wire.WireMessage;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 
 /** The methods that a node serves. API: internal; the names are part of the protocol. */
 public final class QuorateMethods {
-    static final String CLIENT_SERVICE = "quorate.v1.Client";
-    static final String ADMIN_SERVICE = "quorate.v1.Admin";
-    static final String SHIP_SERVICE = "quorate.v1.Ship";
-    static final String CHUNK_SERVICE = "quorate.v1.Chunks";
+    public static final String CLIENT_SERVICE = "quorate.v1.Client";
+    public static final String ADMIN_SERVICE = "quorate.v1.Admin";
+    public static final String SHIP_SERVICE = "quorate.v1.Ship";
+    public static final String CHUNK_SERVICE = "quorate.v1.Chunks";
 
     /** The one stream of a client: requests up, answers down. */
     public static final MethodDescriptor<WireMessage, WireMessage> STREAM =

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.service;
+package io.quorate.statemachine.net;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ public record ConnectionProblem(String text, boolean settings) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return new ConnectionProblem(reached ? "no answer in time" : "it cannot be reached in time", false);
         }
-        if (AccessGate.isRefusal(status)) {
+        if (isRefusal(status)) {
             return new ConnectionProblem(status.getDescription(), true);
         }
         String text = words(status);
@@ -84,6 +84,13 @@ public record ConnectionProblem(String text, boolean settings) {
                     text + "; where the node speaks TLS, the client needs its TLS files (--tls-ca)", false);
         }
         return new ConnectionProblem(text, false);
+    }
+
+    /** Returns whether a call ended because a gate refused its caller. */
+    public static boolean isRefusal(Status status) {
+        // The engines' transport has the same code for a node of another cluster.
+        return (status.getCode() == Status.Code.PERMISSION_DENIED || status.getCode() == Status.Code.UNAUTHENTICATED)
+                && String.valueOf(status.getDescription()).startsWith("permission denied: ");
     }
 
     /** The status down to the first cause, without what says nothing to a user. */

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.service;
+package io.quorate.statemachine.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

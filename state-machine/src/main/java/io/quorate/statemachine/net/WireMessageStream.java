@@ -1,4 +1,4 @@
-package io.quorate.statemachine.service;
+package io.quorate.statemachine.net;
 
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.Bytes;

@@ -1,0 +1,113 @@
+package io.quorate.statemachine.net;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.net.URLConnection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the versions of the Ratis artifacts on the class path. It needs none of the server's, so that a client can use it. */
+public final class RatisVersions {
+    /** The version that Quorate is built and tested with. */
+    public static final String SUPPORTED = "3.3.0";
+
+    private static final Logger log = LoggerFactory.getLogger(RatisVersions.class);
+    private static final ClassLoader LOADER = RaftGroupId.class.getClassLoader();
+    /** Ratis' root package, which shading may have relocated. */
+    private static final String ROOT = RaftGroupId.class.getPackageName().replaceFirst("protocol$", "");
+
+    /** One class of each artifact. The shaded third-party jar has version numbers of its own. */
+    private static final Map<String, String> ARTIFACTS = Map.of(
+            "ratis-client", "client.RaftClient",
+            "ratis-common", "protocol.RaftGroupId",
+            "ratis-grpc", "grpc.GrpcFactory",
+            "ratis-metrics-api", "metrics.MetricRegistries",
+            "ratis-proto", "proto.RaftProtos",
+            "ratis-server", "server.impl.RaftServerImpl",
+            "ratis-server-api", "server.RaftServer");
+
+    private RatisVersions() {}
+
+    /** Names the cause of a failure to link to Ratis. A client uses no internals of Ratis, so it accepts any version that links. */
+    public static IllegalStateException explain(LinkageError failure) {
+        return new IllegalStateException(refusal(versions(), List.of(String.valueOf(failure.getMessage()))), failure);
+    }
+
+    /** Returns the version of each artifact that has one, by its name. */
+    public static Map<String, String> versions() {
+        Map<String, String> versions = new TreeMap<>();
+        ARTIFACTS.forEach(
+                (artifact, type) -> version(artifact, type).ifPresent(version -> versions.put(artifact, version)));
+        return versions;
+    }
+
+    /** Returns the message that refuses these versions. */
+    public static String refusal(Map<String, String> versions, List<String> missing) {
+        return "unsupported Apache Ratis on the class path: found " + describe(versions)
+                + ", but Quorate supports " + SUPPORTED
+                + (missing.isEmpty() ? "" : "; missing: " + String.join("; ", missing))
+                + ". Use version " + SUPPORTED + " of all Ratis artifacts except ratis-thirdparty-misc";
+    }
+
+    /** Returns the one version of a complete Ratis, or else that of each artifact. */
+    public static String describe(Map<String, String> versions) {
+        if (versions.isEmpty()) {
+            return "no version metadata";
+        }
+        if (versions.size() == ARTIFACTS.size()
+                && versions.values().stream().distinct().count() == 1) {
+            return versions.values().iterator().next();
+        }
+        return versions.entrySet().stream()
+                .map(artifact -> artifact.getKey() + " " + artifact.getValue())
+                .collect(Collectors.joining(", "));
+    }
+
+    /**
+     * Returns the version of an artifact, if the jar that supplies one of its classes has Maven's metadata for it. The manifest is
+     * not used, because in a repackaged jar it has the application's version; metadata in other jars describes another copy.
+     */
+    private static Optional<String> version(String artifact, String name) {
+        String file = (ROOT + name).replace('.', '/') + ".class";
+        String source = String.valueOf(LOADER.getResource(file));
+        if (!source.endsWith(file)) {
+            return Optional.empty();
+        }
+        String metadata = "META-INF/maven/org.apache.ratis/" + artifact + "/pom.properties";
+        String wanted = source.substring(0, source.length() - file.length()) + metadata;
+        try {
+            for (URL candidate : Collections.list(LOADER.getResources(metadata))) {
+                if (candidate.toString().equals(wanted)) {
+                    return versionIn(candidate);
+                }
+            }
+        } catch (IOException e) {
+            log.warn("cannot read {}, so the version is not checked", wanted, e);
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> versionIn(URL metadata) throws IOException {
+        Properties properties = new Properties();
+        try (InputStream in = open(metadata)) {
+            properties.load(in);
+        }
+        return Optional.ofNullable(properties.getProperty("version"));
+    }
+
+    /** Bypasses the JDK's cache of jar files, which would keep the jar open after its class loader is closed. */
+    public static InputStream open(URL resource) throws IOException {
+        URLConnection connection = resource.openConnection();
+        connection.setUseCaches(false);
+        return connection.getInputStream();
+    }
+}
