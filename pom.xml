@@ -25,10 +25,14 @@
     <module>paxos</module>
     <module>gossip</module>
     <module>archive-s3</module>
-    <module>state-machine</module>
+    <module>state-machine/client</module>
+    <module>state-machine/shard</module>
+    <module>state-machine/raft</module>
+    <module>state-machine/node</module>
     <module>failover</module>
     <module>server</module>
     <module>cli</module>
+    <module>bench</module>
     <module>tests</module>
   </modules>
 
@@ -87,10 +91,14 @@
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-gossip</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-archive-s3</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-shard</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-failover</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.quorate</groupId><artifactId>quorate-tests</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
@@ -156,7 +164,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What is handed to users: the sources jars, and the archive of cli. The launcher's build skips both with -Ddist.skip. -->
+    <!-- What is handed to users: the sources jars, and the distribution. The launcher's build skips both with -Ddist.skip. -->
     <profile>
       <id>dist</id>
       <activation><property><name>!dist.skip</name></property></activation>
@@ -194,16 +202,16 @@
     <!-- The cluster tests that a plain build leaves out, and the rolling upgrade: mvn -B verify -Pintegration -->
     <profile>
       <id>integration</id>
-      <modules><module>bench-peers</module></modules>
+      <modules><module>bench/peers</module></modules>
       <properties>
         <includedTags>integration</includedTags>
         <excludedTags>chaos | jmh</excludedTags>
       </properties>
     </profile>
-    <!-- The SOFAJRaft server of quorate bench compare: mvn -Ppeers -pl bench-peers compile -->
+    <!-- The SOFAJRaft server of quorate bench compare: mvn -Ppeers -pl bench/peers compile -->
     <profile>
       <id>peers</id>
-      <modules><module>bench-peers</module></modules>
+      <modules><module>bench/peers</module></modules>
     </profile>
     <!-- Real processes, kills, pauses, partitions, power loss: mvn -B verify -Pchaos. Minutes to hours; parts need root. -->
     <profile>
@@ -313,8 +321,8 @@
               <arg>-Xlint:all</arg>
               <arg>-Werror</arg>
             </compilerArgs>
-            <!-- Beside JMH's processor, each annotation of JUnit would be one that no processor claims. -->
-            <testCompilerArgument>-Xlint:-processing</testCompilerArgument>
+            <!-- Beside JMH's processor, each annotation of JUnit would be one that no processor claims. Tests cover deprecated methods, too. -->
+            <testCompilerArgument>-Xlint:-processing,-deprecation</testCompilerArgument>
           </configuration>
         </plugin>
         <plugin>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>quorate-cli</artifactId>
   <name>Quorate cli</name>
-  <description>Node daemon, admin commands, benchmark harness</description>
+  <description>Node daemon, admin commands, demonstrations</description>
 
   <properties>
     <!-- Commands mostly wait for nodes. -->
@@ -29,75 +29,8 @@
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
-
-  <profiles>
-    <!-- Makes target/quorate-VERSION.tar.gz. -->
-    <profile>
-      <id>dist</id>
-      <activation><property><name>!dist.skip</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>completion</id>
-                <phase>prepare-package</phase>
-                <goals><goal>exec</goal></goals>
-                <configuration>
-                  <!-- A shell redirects the output, because the plugin would mix the JVM's warnings into the script. -->
-                  <executable>sh</executable>
-                  <arguments>
-                    <argument>-c</argument>
-                    <argument>"$0" -XX:TieredStopAtLevel=1 -cp "$1" io.quorate.cli.command.Main completion >"$2"</argument>
-                    <argument>${java.home}/bin/java</argument>
-                    <classpath/>
-                    <argument>${project.build.directory}/quorate.bash</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>archive</id>
-                <phase>package</phase>
-                <goals><goal>single</goal></goals>
-                <configuration>
-                  <descriptors><descriptor>src/dist/assembly.xml</descriptor></descriptors>
-                  <finalName>quorate-${project.version}</finalName>
-                  <appendAssemblyId>false</appendAssemblyId>
-                  <attach>false</attach>
-                  <tarLongFileMode>posix</tarLongFileMode>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- BenchCompareTest starts the SOFAJRaft server. This orders the build, and adds nothing to any class path. -->
-    <profile>
-      <id>integration</id>
-      <dependencies>
-        <dependency>
-          <groupId>io.quorate</groupId>
-          <artifactId>quorate-bench-peers</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 
   <build>
     <resources>
@@ -111,38 +44,5 @@
         <filtering>true</filtering>
       </resource>
     </resources>
-    <plugins>
-      <!-- What ./quorate runs: a jar that names its class path, and beside it lib/ with everything on that path. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifest>
-              <mainClass>io.quorate.cli.command.Main</mainClass>
-              <addClasspath>true</addClasspath>
-              <classpathPrefix>lib/</classpathPrefix>
-              <useUniqueVersions>false</useUniqueVersions>
-            </manifest>
-          </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>launcher-lib</id>
-            <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 </project>

@@ -26,6 +26,7 @@
     <!-- All that the kit and the history checker bring to a user's tests. The suites of this project are in src/test. -->
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-gossip</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-failover</artifactId><scope>test</scope></dependency>

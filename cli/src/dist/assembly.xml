@@ -15,19 +15,19 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/src/dist/quorate</source>
+      <source>${project.basedir}/../cli/src/dist/quorate</source>
       <fileMode>0755</fileMode>
     </file>
   </files>
   <fileSets>
     <fileSet>
-      <directory>${project.basedir}/src/dist/bin</directory>
+      <directory>${project.basedir}/../cli/src/dist/bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/src/dist</directory>
+      <directory>${project.basedir}/../cli/src/dist</directory>
       <outputDirectory/>
       <includes>
         <include>libexec/**</include>

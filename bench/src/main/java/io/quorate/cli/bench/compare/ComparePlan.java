@@ -1,0 +1,40 @@
+package io.quorate.cli.bench.compare;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What every cluster of a comparison goes through. It travels as JSON, to the load generator and into the report.
+ *
+ * @param warmMillis the duration of each load phase after the cold one
+ * @param jvmArgs options of every server that is a JVM
+ * @param quorateJvmArgs further options of Quorate's nodes
+ * @param peers the build directory of the module bench/peers
+ */
+public record ComparePlan(
+        List<ComparePhase> phases,
+        int keys,
+        long coldMillis,
+        long warmMillis,
+        int transfers,
+        int kills,
+        long killIntervalMillis,
+        long peerElectionMillis,
+        List<String> jvmArgs,
+        List<String> quorateJvmArgs,
+        String peers) {
+    public ComparePlan {
+        phases = phases.stream().distinct().sorted().toList();
+        jvmArgs = List.copyOf(jvmArgs);
+        quorateJvmArgs = List.copyOf(quorateJvmArgs);
+    }
+
+    Duration duration(ComparePhase phase) {
+        return Duration.ofMillis(phase == ComparePhase.COLD ? coldMillis : warmMillis);
+    }
+
+    List<String> nodeJvmArgs() {
+        return Stream.concat(jvmArgs.stream(), quorateJvmArgs.stream()).toList();
+    }
+}

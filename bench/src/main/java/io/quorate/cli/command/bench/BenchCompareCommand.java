@@ -1,0 +1,270 @@
+package io.quorate.cli.command.bench;
+
+import io.quorate.cli.bench.Benchmark;
+import io.quorate.cli.bench.compare.CompareConditions;
+import io.quorate.cli.bench.compare.ComparePhase;
+import io.quorate.cli.bench.compare.ComparePlan;
+import io.quorate.cli.bench.compare.CompareResult;
+import io.quorate.cli.bench.compare.CompareTrial;
+import io.quorate.cli.bench.compare.ComparedState;
+import io.quorate.cli.bench.compare.ComparedSystem;
+import io.quorate.cli.bench.compare.TrialResult;
+import io.quorate.cli.bench.peer.PeerServers;
+import io.quorate.cli.bench.report.ComparePage;
+import io.quorate.cli.bench.report.CompareTables;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
+import io.quorate.cli.text.TerminalText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Quorate's engines against other systems. */
+@Command(
+        name = "compare",
+        description = {
+            "Compares Raft and Paxos shards with SOFAJRaft and etcd, under the same load.",
+            "",
+            "For each system and state machine, three new servers go through the phases in about three minutes. The report states what still"
+                    + " differs between the systems. The command fails if a system does not finish, or loses an acknowledged write.",
+            "",
+            "SOFAJRaft is not part of the distribution. Build its server in a source tree with '"
+                    + BenchCompareCommand.BUILD + "'. etcd is taken from the PATH."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        optionListHeading = "%nOptions:%n",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  quorate bench compare --json compare.json --html compare.html",
+            "  quorate bench compare --systems raft,sofajraft --state-machines rocksdb --phases cold,one"
+        })
+final class BenchCompareCommand implements Callable<Integer> {
+    static final String BUILD = "mvn -Ppeers -pl bench/peers compile";
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--systems",
+            paramLabel = "NAME",
+            split = ",",
+            description = "The systems, in order: raft, paxos, sofajraft, etcd. Default: all that are installed.")
+    private List<ComparedSystem> systems = new ArrayList<>();
+
+    @Option(
+            names = "--state-machines",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "rocksdb,none",
+            description =
+                    "What entries are applied to. etcd has its own store, and runs only beside rocksdb. Default: ${DEFAULT-VALUE}.")
+    private List<ComparedState> stateMachines;
+
+    @Option(
+            names = "--phases",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "cold,256,64,one,transfers,kills",
+            description =
+                    "The phases, which always run in this order: 64 outstanding from cold, 256 and 64 outstanding, one blocking writer,"
+                            + " planned transfers, leader kills. Default: ${DEFAULT-VALUE}.")
+    private List<ComparePhase> phases;
+
+    @Option(
+            names = "--cold",
+            paramLabel = "TIME",
+            defaultValue = "70s",
+            converter = Converters.Time.class,
+            description = "How long the cold phase lasts; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration cold;
+
+    @Option(
+            names = "--duration",
+            paramLabel = "TIME",
+            defaultValue = "15s",
+            converter = Converters.Time.class,
+            description = "How long each later load lasts; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration duration;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            defaultValue = "1000000",
+            converter = Converters.LargeCount.class,
+            description = "The number of keys that writes are spread over. Default: ${DEFAULT-VALUE} keys.")
+    private int keys;
+
+    @Option(
+            names = "--transfers",
+            paramLabel = "N",
+            defaultValue = "9",
+            converter = Converters.Count.class,
+            description = "The number of planned transfers. Default: ${DEFAULT-VALUE} transfers.")
+    private int transfers;
+
+    @Option(
+            names = "--kills",
+            paramLabel = "N",
+            defaultValue = "5",
+            converter = Converters.Count.class,
+            description = "The number of leader kills. Default: ${DEFAULT-VALUE} kills.")
+    private int kills;
+
+    @Option(
+            names = "--kill-interval",
+            paramLabel = "TIME",
+            defaultValue = "9s",
+            converter = Converters.Time.class,
+            description = "The time from one kill to the next; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration killInterval;
+
+    @Option(
+            names = "--peer-election-timeout",
+            paramLabel = "TIME",
+            defaultValue = "1s",
+            converter = Converters.Time.class,
+            description =
+                    "The election timeout of SOFAJRaft and etcd, from 100ms to 30s; a bare number is seconds. Default: ${DEFAULT-VALUE}, as in both.")
+    private Duration peerElection;
+
+    @Option(
+            names = "--peer-build",
+            paramLabel = "DIR",
+            converter = Converters.Directory.class,
+            description = "Where the SOFAJRaft server was built. Default: bench/peers/target in the source tree.")
+    private Path peers = Path.of(System.getenv().getOrDefault("QUORATE_HOME", ""), "bench", "peers", "target");
+
+    @Option(
+            names = "--json",
+            paramLabel = "FILE",
+            arity = "0..1",
+            fallbackValue = BenchArguments.STANDARD_OUTPUT,
+            converter = Converters.OutputFile.class,
+            description =
+                    "Print one JSON object instead of the tables, or write it to a file. Default: only the tables.")
+    private Path jsonFile;
+
+    @Option(
+            names = "--html",
+            paramLabel = "FILE",
+            converter = Converters.OutputFile.class,
+            description = "Write a page with plots to this file. Default: none is written.")
+    private Path htmlFile;
+
+    @Mixin
+    private BenchNodes nodes;
+
+    @Option(
+            names = "--quorate-jvm-arg",
+            paramLabel = "ARG",
+            converter = Converters.Text.class,
+            description = "Like --jvm-arg, but not for SOFAJRaft; may be repeated. Default: none.")
+    private List<String> quorateJvmArgs = new ArrayList<>();
+
+    @Override
+    public Integer call() {
+        refuseIf(
+                peerElection.toMillis() < 100 || peerElection.toMillis() > 30_000,
+                "--peer-election-timeout must be from 100ms to 30s, but is " + peerElection.toMillis() + "ms");
+        refuseIf(phases.isEmpty() || stateMachines.isEmpty(), "--phases and --state-machines each need a name");
+        refuseIf(
+                systems.contains(ComparedSystem.ETCD) && !stateMachines.contains(ComparedState.ROCKSDB),
+                "etcd cannot run without its store: add rocksdb to --state-machines");
+        return BenchNodes.measure(() -> report(compare())).status();
+    }
+
+    private CompareResult compare() throws IOException, InterruptedException {
+        ComparePlan plan = new ComparePlan(
+                phases,
+                keys,
+                cold.toMillis(),
+                duration.toMillis(),
+                transfers,
+                kills,
+                killInterval.toMillis(),
+                peerElection.toMillis(),
+                nodes.arguments(),
+                quorateJvmArgs,
+                peers.toAbsolutePath().toString());
+        Map<ComparedSystem, String> missing = missing();
+        missing.forEach((system, reason) -> refuseIf(systems.contains(system), "--systems: " + reason));
+        List<ComparedSystem> chosen = (systems.isEmpty() ? Stream.of(ComparedSystem.values()) : systems.stream())
+                .distinct()
+                .filter(system -> !missing.containsKey(system))
+                .toList();
+        List<String> conditions = new ArrayList<>(CompareConditions.of(plan, chosen));
+        if (systems.isEmpty()) {
+            missing.values().forEach(this::progress);
+            missing.values().forEach(reason -> conditions.add("Left out: " + reason + "."));
+        }
+        String startedAt = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        List<TrialResult> trials = new ArrayList<>();
+        for (ComparedState state : new LinkedHashSet<>(stateMachines)) {
+            for (ComparedSystem system : chosen) {
+                if (system != ComparedSystem.ETCD || state != ComparedState.NONE) {
+                    String directory = nodes.directory(system + "-" + state).toString();
+                    trials.add(new CompareTrial(system, state, plan, directory, nodes.keep()).run(this::progress));
+                }
+            }
+        }
+        return new CompareResult(
+                startedAt, Benchmark.machine() + ", " + Benchmark.storage(nodes.directory()), plan, trials, conditions);
+    }
+
+    private Map<ComparedSystem, String> missing() throws IOException {
+        Map<ComparedSystem, String> missing = new EnumMap<>(ComparedSystem.class);
+        if (PeerServers.jraftVersion(peers).isEmpty()) {
+            missing.put(
+                    ComparedSystem.SOFAJRAFT,
+                    "there is no SOFAJRaft server in " + peers + "; build it with '" + BUILD + "'");
+        }
+        if (PeerServers.etcdVersion().isEmpty()) {
+            missing.put(ComparedSystem.ETCD, "there is no etcd on the PATH");
+        }
+        return missing;
+    }
+
+    private ExitCode report(CompareResult result) throws IOException {
+        Output.line(spec, printsJson() ? Output.toJson(result) : CompareTables.text(result));
+        if (jsonFile != null && !printsJson()) {
+            Files.writeString(jsonFile, Output.toJson(result) + "\n");
+        }
+        if (htmlFile != null) {
+            Files.writeString(htmlFile, ComparePage.html(result));
+        }
+        return result.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private boolean printsJson() {
+        return jsonFile != null && jsonFile.toString().equals(BenchArguments.STANDARD_OUTPUT);
+    }
+
+    private void progress(String line) {
+        spec.commandLine().getErr().println(TerminalText.message(line));
+        spec.commandLine().getErr().flush();
+    }
+
+    private void refuseIf(boolean wrong, String message) {
+        if (wrong) {
+            throw new ParameterException(spec.commandLine(), message);
+        }
+    }
+}

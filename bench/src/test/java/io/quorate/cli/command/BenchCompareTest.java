@@ -1,0 +1,119 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cli.bench.peer.PeerServers;
+import io.quorate.cli.command.support.ExitCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BenchCompareTest {
+    private static final String SHORT =
+            " --cold 1s --duration 500ms --transfers 1 --kills 2 --kill-interval 1s --peer-election-timeout 500ms";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "compare --systems sofajraft --peer-build . | mvn -Ppeers",
+                "compare --systems etcd --state-machines none | without its store",
+                "compare --peer-election-timeout 5ms | from 100ms",
+                "growth --keys 10,1 | must not fall",
+                "growth --keys 1,2,3 --shards 1,2 | one for each step",
+                "growth --shards 10001 | up to 10000"
+            })
+    void whatCannotBeMeasuredIsRefusedBeforeAnythingStarts(String arguments, String message) {
+        CommandRun run = CommandRun.of(("bench " + arguments).split(" "));
+
+        assertThat(run.status()).isEqualTo(ExitCode.USAGE.status());
+        assertThat(run.err()).contains(message);
+    }
+
+    @Test
+    @Tag("integration")
+    void paxosAndSofajraftGoThroughEveryPhase(@TempDir Path reports) throws IOException {
+        Path page = reports.resolve("compare.html");
+        JsonNode result = bench(
+                "compare --systems paxos,sofajraft --state-machines rocksdb --peer-build peers/target --html " + page
+                        + SHORT,
+                ExitCode.OK);
+
+        assertThat(result.path("trials")).hasSize(2).allSatisfy(BenchCompareTest::assertComplete);
+        assertThat(result.path("ratiosToSofajraft").findValuesAsText("phase")).contains("one", "kills");
+        assertThat(page).content().contains("<svg", "Election timeouts", "Sessions");
+    }
+
+    @Test
+    @Tag("integration")
+    void etcdGoesThroughEveryPhase() throws IOException {
+        assumeTrue(PeerServers.etcdVersion().isPresent(), "etcd is not installed");
+
+        assertComplete(bench("compare --systems etcd" + SHORT, ExitCode.OK).at("/trials/0"));
+    }
+
+    @Test
+    @Tag("integration")
+    void aSystemThatCannotStartFailsTheCommandButNotTheNextSystem() throws IOException {
+        JsonNode result = bench(
+                "compare --systems raft,sofajraft --state-machines none --phases one --duration 1s --peer-build peers/target"
+                        + " --quorate-jvm-arg=-XX:+NoSuchOption",
+                ExitCode.FAILED);
+
+        assertThat(result.at("/problems/0").asText()).contains("raft/none failed", "NoSuchOption");
+        assertThat(result.at("/trials/1/loads/one/perSecond").asDouble()).isPositive();
+    }
+
+    @Test
+    @Tag("chaos")
+    void raftRunsWithoutAStateMachine() throws IOException {
+        JsonNode result = bench("compare --systems raft --state-machines none --phases cold --cold 2s", ExitCode.OK);
+
+        assertThat(result.at("/trials/0/loads/cold/perSecond").asDouble()).isPositive();
+    }
+
+    @Test
+    @Tag("chaos")
+    void growthIsMeasuredAtEachStep() throws IOException {
+        JsonNode steps = bench(
+                        "growth --consensus paxos --shards 1,3 --keys 100,1000 --warmup 0s --duration 1s", ExitCode.OK)
+                .path("steps");
+
+        assertThat(steps.findValuesAsText("keys")).containsExactly("100", "1000");
+        assertThat(steps).allSatisfy(step -> {
+            assertThat(step.at("/appends/errors")).isEmpty();
+            assertThat(step.at("/appends/serverCpuMicros").asDouble()).isPositive();
+            assertThat(step.at("/idle/2/liveHeapBytes").asLong()).isPositive();
+        });
+    }
+
+    private static void assertComplete(JsonNode trial) {
+        assertThat(trial.path("loads")).hasSize(4).allSatisfy(load -> {
+            assertThat(load.path("p50Millis").asDouble()).isPositive();
+            assertThat(load.path("errors")).isEmpty();
+        });
+        assertThat(trial.at("/gaps/transfers/millis")).hasSize(1);
+        assertThat(trial.at("/gaps/kills/millis")).hasSize(2);
+        assertThat(trial.at("/readBack/checked").asLong()).isPositive();
+        assertThat(trial.at("/readBack/lost").asLong(-1)).isZero();
+    }
+
+    private JsonNode bench(String arguments, ExitCode expected) throws IOException {
+        CommandRun run = CommandRun.of(
+                ("bench " + arguments + " --jvm-arg=-XX:TieredStopAtLevel=1 --dir " + directory + " --json")
+                        .split(" "));
+        assertThat(run.status()).as("%s%s", run.err(), run.out()).isEqualTo(expected.status());
+        assertThat(directory).isEmptyDirectory();
+        return new ObjectMapper().readTree(run.out());
+    }
+}

@@ -1,0 +1,77 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>quorate-state-machine</artifactId>
+  <name>Quorate state-machine</name>
+  <description>The embeddable node and its cluster: metadata, administration, standbys and stripes; brings the client, shard and raft modules</description>
+
+  <properties>
+    <!-- Tests of real servers mostly wait. -->
+    <test.jvms>2</test.jvms>
+  </properties>
+
+  <profiles>
+    <!-- What disturbs the machine runs alone. -->
+    <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
+  </profiles>
+
+  <dependencies>
+    <!-- The libraries are named here too: Maven takes the nearest version, so their depth decides what a user's project gets. -->
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-shard</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId></dependency>
+    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
+    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId></dependency>
+    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>
+    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-api</artifactId></dependency>
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <testResources>
+      <testResource><directory>src/test/resources</directory></testResource>
+      <testResource><directory>../client/src/test/resources</directory></testResource>
+    </testResources>
+    <plugins>
+      <!-- Test helpers of other modules, as source: a jar of tests would be missing in builds that compile none, as the launcher's. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-helpers</id>
+            <phase>process-test-resources</phase>
+            <goals><goal>testCompile</goal></goals>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/../client/src/test/java</root>
+                <root>${project.basedir}/../../wal/src/test/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>io/quorate/statemachine/client/Patience.java</include>
+                <include>io/quorate/statemachine/client/SharedLog.java</include>
+                <include>io/quorate/wal/log/Fuzz.java</include>
+                <include>io/quorate/wal/log/Logs.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,130 @@
+package io.quorate.statemachine.cluster.rpc;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.access.PermissionDeniedException;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.net.ConnectionProblem;
+import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.statemachine.raft.NodeChannels;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.wire.AdminCall;
+import io.quorate.statemachine.wire.AdminReply;
+import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.log.Bytes;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
+import org.apache.ratis.thirdparty.io.grpc.ClientStreamTracer;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
+
+/** Calls the operations of nodes, by address. Blocking and thread-safe. */
+public final class AdminClient implements AutoCloseable {
+    /** Name of the error when a node cannot be reached: it certainly has not heard of the call. */
+    public static final String UNREACHABLE = "UNREACHABLE";
+
+    /** The same, where trying again cannot help: TLS on one side only, a port for something else. */
+    public static final String WRONG_SETTINGS = "WRONG_SETTINGS";
+
+    /** Name of the error when a node was sent the call and did not answer, or not in time: what was asked for may have happened. */
+    public static final String NO_ANSWER = "NO_ANSWER";
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final NodeChannels channels;
+    private volatile Optional<PeerId> sender = Optional.empty();
+
+    public AdminClient(Optional<TlsFiles> tls) {
+        this(tls, Optional.empty());
+    }
+
+    public AdminClient(Optional<TlsFiles> tls, Optional<AccessToken> token) {
+        this.channels = new NodeChannels(tls, token);
+    }
+
+    /** Names this node as the {@link AdminSender} of all later calls. */
+    public void sendAs(PeerId self) {
+        sender = Optional.of(self);
+    }
+
+    /**
+     * Calls one operation of one node.
+     *
+     * @throws AdminException by name, if it was refused or failed, or the node is {@link #UNREACHABLE}, has {@link
+     *     #WRONG_SETTINGS}, or gives {@link #NO_ANSWER}
+     */
+    public JsonNode call(String address, String operation, ObjectNode arguments, Duration timeout) {
+        ObjectNode sent = sender.map(self -> AdminSender.name(self, arguments)).orElse(arguments);
+        WireMessage request = new AdminCall(operation, Bytes.utf8(sent.toString())).encode();
+        // The first channel loads gRPC, which on a busy machine could use up the timeout.
+        Channel channel = channels.to(address);
+        CallWatch watch = new CallWatch();
+        CallOptions options = CallOptions.DEFAULT
+                .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .withStreamTracerFactory(watch);
+        WireMessage answer;
+        try {
+            answer = ClientCalls.blockingUnaryCall(channel, QuorateMethods.ADMIN, options, request);
+        } catch (StatusRuntimeException e) {
+            if (ConnectionProblem.isRefusal(e.getStatus())) {
+                throw new AdminException(
+                        PermissionDeniedException.ERROR,
+                        "node at " + address + ": " + e.getStatus().getDescription(),
+                        e);
+            }
+            channels.reconnect(address);
+            ConnectionProblem problem = ConnectionProblem.of(e.getStatus(), watch.sent);
+            String error = problem.settings() ? WRONG_SETTINGS : watch.sent ? NO_ANSWER : UNREACHABLE;
+            throw new AdminException(
+                    error, "node at " + address + " does not answer '" + operation + "': " + problem.text(), e);
+        }
+        AdminReply reply = AdminReply.decode(answer.joined());
+        if (reply instanceof AdminReply.Failed failed) {
+            throw new AdminException(failed.error(), failed.message());
+        }
+        return parse(((AdminReply.Done) reply).json(), address);
+    }
+
+    /** Calls a declared operation, with the same errors. */
+    public <Q, R> R call(String address, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        return AdminJson.read(call(address, operation.name(), AdminJson.write(request), timeout), operation.reply());
+    }
+
+    private static JsonNode parse(Bytes json, String address) {
+        try {
+            return JSON.readTree(json.utf8());
+        } catch (JsonProcessingException e) {
+            throw new AdminException("INVALID", "node at " + address + " answered with broken JSON", e);
+        }
+    }
+
+    /** Sees whether a call left for a connection that is up; as long as it did not, nobody has heard of it. */
+    private static final class CallWatch extends ClientStreamTracer.Factory {
+        private volatile boolean sent;
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void outboundHeaders() {
+                    sent = true;
+                }
+            };
+        }
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+}
