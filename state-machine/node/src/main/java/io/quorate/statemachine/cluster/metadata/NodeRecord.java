@@ -22,7 +22,8 @@ import java.util.TreeSet;
  * @param removed lives of its disk that were removed from the cluster: none of them comes back
  */
 public record NodeRecord(
-        PeerId peer, String address, String zone, ChunkUse chunks, State state, long joined, Set<PeerId> removed) {
+        PeerId peer, String address, String zone, ChunkUse chunks, State state, long joined, Set<PeerId> removed)
+        implements NodeInfo {
     /** Life of a node in the metadata. */
     enum State {
         REGISTERED,

@@ -24,20 +24,12 @@ import java.util.stream.Collectors;
  * @param firstState fingerprint of the state that it is founded on, {@link #AWAITED} while its members make that; empty if it begins with nothing
  */
 public record ShardRecord(
-        ShardDescriptor descriptor, State state, Set<NodeId> done, boolean split, Optional<String> firstState) {
+        ShardDescriptor descriptor, State state, Set<NodeId> done, boolean split, Optional<String> firstState)
+        implements ShardInfo {
     public static final String AWAITED = "awaited";
 
     /** The field that has the fingerprint of a state. */
     public static final String FIRST_STATE = "firstState";
-
-    /** Life of a shard in the metadata. */
-    public enum State {
-        CREATING,
-        ACTIVE,
-        REMOVING,
-        /** Kept for its generation, so that a shard of the same name begins another life. */
-        REMOVED
-    }
 
     public ShardRecord {
         done = Set.copyOf(done);

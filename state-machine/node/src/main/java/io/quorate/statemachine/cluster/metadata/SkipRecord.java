@@ -30,7 +30,8 @@ import java.util.UUID;
  * @param lost members that promised nothing, since an operator gave them up: they are taken out of the shard before anything else
  */
 public record SkipRecord(
-        ShardDescriptor shard, Lsn lsn, int attempt, State state, int checksum, Set<String> done, Set<String> lost) {
+        ShardDescriptor shard, Lsn lsn, int attempt, State state, int checksum, Set<String> done, Set<String> lost)
+        implements SkipInfo {
     /** Life of a skip in the metadata. */
     public enum State {
         /** Members are being asked to hold the entry. */
@@ -109,6 +110,11 @@ public record SkipRecord(
         return shard.peers().stream()
                 .filter(peer -> lost.contains(peer.id().toString()))
                 .toList();
+    }
+
+    /** Returns the mark that a replica keeps of this record. */
+    public SkipMark mark() {
+        return readMark(call());
     }
 
     /** The same as {@link #call()}, for one life of a node's disk only. */

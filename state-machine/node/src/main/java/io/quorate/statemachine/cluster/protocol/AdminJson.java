@@ -21,6 +21,7 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.log.Lsn;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.List;
@@ -114,7 +115,8 @@ public final class AdminJson {
             boolean optional = field.hasAnnotation(JsonSetter.class)
                     || type.isPrimitive()
                     || type.isContainerType()
-                    || type.hasRawClass(Optional.class);
+                    || type.hasRawClass(Optional.class)
+                    || type.hasRawClass(Lsn.class);
             return JsonSetter.Value.construct(optional ? Nulls.AS_EMPTY : Nulls.FAIL, Nulls.FAIL);
         }
     }

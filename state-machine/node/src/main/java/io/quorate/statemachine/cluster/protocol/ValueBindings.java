@@ -8,11 +8,18 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.RosterJson;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.metadata.SkipRecord;
+import io.quorate.statemachine.route.RouteJson;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
@@ -21,9 +28,12 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.route.Route;
+import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionRange;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
@@ -31,12 +41,13 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 
 /** The JSON forms of the value types in admin records. Those that are objects may be {@code @JsonUnwrapped}. */
 final class ValueBindings {
     private static final Set<Class<?>> TEXTS =
-            Set.of(String.class, ShardId.class, NodeId.class, PeerId.class, ClusterId.class, Bytes.class);
+            Set.of(String.class, ShardId.class, NodeId.class, PeerId.class, ClusterId.class, Bytes.class, UUID.class);
 
     private final SimpleModule module = new SimpleModule();
 
@@ -60,6 +71,18 @@ final class ValueBindings {
                 JsonNode.class,
                 engine -> DescriptorJson.putConsensus(DescriptorJson.object(), engine),
                 DescriptorJson::readConsensus);
+        bind(ChunkUse.class, String.class, ChunkUse::toString, ChunkUse::parse);
+        bind(NodeRecord.class, JsonNode.class, NodeRecord::write, NodeRecord::read);
+        bind(ShardRecord.class, ObjectNode.class, ShardRecord::write, ShardRecord::read);
+        bind(SkipRecord.class, JsonNode.class, SkipRecord::write, SkipRecord::read);
+        bind(ReplicaRoster.class, JsonNode.class, RosterJson::write, RosterJson::read);
+        bind(Route.class, JsonNode.class, RouteJson::write, RouteJson::read);
+        module.addKeyDeserializer(PeerId.class, new KeyDeserializer() {
+            @Override
+            public PeerId deserializeKey(String key, DeserializationContext context) {
+                return PeerId.parse(key);
+            }
+        });
         return module.addSerializer(Optional.class, new Writer<>(value -> ((Optional<?>) value).orElse(null), false))
                 .addDeserializer(Optional.class, new OptionalReader(null));
     }
@@ -133,6 +156,11 @@ final class ValueBindings {
         public T deserialize(JsonParser in, DeserializationContext context) throws IOException {
             J value = context.readValue(in, form);
             return DescriptorJson.parse(() -> read.apply(value));
+        }
+
+        @Override
+        public T getEmptyValue(DeserializationContext context) {
+            return read.apply(form.cast(0L)); // Only an LSN may be absent.
         }
 
         @Override

@@ -1,0 +1,154 @@
+package io.quorate.statemachine.cluster.protocol;
+
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
+
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
+import io.quorate.statemachine.host.ShardVerification;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.SlotCommand;
+import io.quorate.wal.stripe.StripedObjects.Listing;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The operations on a shard's log and state, and on their copies. */
+@SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
+public final class LogOps {
+    public static final AdminOperation<Query, Answer> QUERY = read("query", Query.class, Answer.class, Access.DATA);
+    public static final AdminOperation<Tail, Slice> TAIL = read("log.tail", Tail.class, Slice.class, Access.DATA);
+    public static final AdminOperation<Range, Outcomes> OUTCOMES =
+            read("log.outcomes", Range.class, Outcomes.class, Access.DATA);
+    public static final AdminOperation<Of, Digest> DIGEST = read("digest", Of.class, Digest.class, Access.OPERATOR);
+    public static final AdminOperation<Verify, Verifying> VERIFY =
+            read("verify", Verify.class, Verifying.class, Access.OPERATOR);
+    public static final AdminOperation<Of, Logged> CHECKPOINT = change("checkpoint", Of.class, Logged.class);
+    public static final AdminOperation<Of, Versions> VERSIONS =
+            read("versions.survey", Of.class, Versions.class, Access.STATUS);
+    public static final AdminOperation<Raise, Upgrade> RAISE = change("versions.raise", Raise.class, Upgrade.class);
+    public static final AdminOperation<Of, Slots> SLOTS = read("slots.list", Of.class, Slots.class, Access.STATUS);
+    /** {@link SlotChange#role} opens some calls to writers. */
+    public static final AdminOperation<SlotChange, Logged> CHANGE_SLOT =
+            change("slots.change", SlotChange.class, Logged.class);
+
+    public static final AdminOperation<ObjectQuery, Pieces> OBJECTS =
+            read("objects.list", ObjectQuery.class, Pieces.class, Access.OPERATOR);
+    public static final AdminOperation<ObjectChange, Logged> CHANGE_OBJECT =
+            change("objects.change", ObjectChange.class, Logged.class);
+    public static final AdminOperation<Promote, Switchover> PROMOTE =
+            change("shard.promote", Promote.class, Switchover.class);
+    public static final AdminOperation<Demote, Switchover> DEMOTE =
+            change("shard.demote", Demote.class, Switchover.class);
+    public static final AdminOperation<Of, Fork> FORK = read("shard.fork", Of.class, Fork.class, Access.OPERATOR);
+    public static final AdminOperation<Of, Snapshot> BEGIN_SNAPSHOT =
+            read("snapshot.begin", Of.class, Snapshot.class, Access.OPERATOR);
+    public static final AdminOperation<Snapshot, Page> READ_SNAPSHOT =
+            read("snapshot.read", Snapshot.class, Page.class, Access.OPERATOR);
+    public static final AdminOperation<Snapshot, Empty> END_SNAPSHOT =
+            read("snapshot.end", Snapshot.class, Empty.class, Access.OPERATOR);
+    public static final AdminOperation<Probe, Probed> CHECK_ARCHIVE = new AdminOperation<>(
+            "archive.check", Probe.class, Probed.class, Access.OPERATOR, AdminOperation.Effect.PROBE);
+
+    public record Of(ShardId shard) implements ShardRequest {}
+
+    public record Query(
+            ShardId shard,
+            Bytes query,
+            Lsn atLeastLsn,
+            @IfSet long timeoutMillis) {}
+
+    public record Answer(Lsn lsn, Bytes answer) {}
+
+    public record Tail(ShardId shard, Lsn from, Optional<Integer> maxEntries, long waitMillis)
+            implements ShardRequest {}
+
+    public record Slice(Lsn next, List<Entry> entries) {}
+
+    public record Entry(Lsn lsn, long epoch, long timestampMillis, Bytes record) {}
+
+    public record Range(ShardId shard, Lsn first, Lsn last, Optional<String> slot) implements ShardRequest {}
+
+    public record Outcomes(Lsn knownFrom, List<Lsn> withoutEffect) {}
+
+    public record Verify(ShardId shard, String id) {}
+
+    public record Verifying(Optional<String> progress, Optional<ShardVerification> result) {}
+
+    public record Raise(
+            ShardId shard, Optional<Integer> featureLevel, Optional<Integer> applyVersion, Optional<Boolean> dryRun)
+            implements ShardRequest {}
+
+    public record Slots(List<SlotInfo> slots) {}
+
+    public record SlotChange(
+            ShardId shard,
+            @OrEmpty String slot,
+            @OrEmpty String operation,
+            Lsn lsn,
+            long maxBytes,
+            @OrEmpty String target,
+            boolean awaited)
+            implements ShardRequest {
+        public static SlotChange of(ShardId shard, SlotCommand it) {
+            return new SlotChange(
+                    shard, it.slot(), it.operation().name(), it.lsn(), it.maxBytes(), it.target(), it.awaited());
+        }
+
+        /** A confirmation releases log, so a writer may not give one for the slot of a standby or an archive, which has a target. */
+        public AccessRole role(Predicate<String> hasTarget) {
+            boolean confirms =
+                    operation.equalsIgnoreCase("confirm") && target.isEmpty() && !shard.equals(ShardId.METADATA);
+            return confirms && !hasTarget.test(slot) ? AccessRole.WRITER : CHANGE_SLOT.role();
+        }
+    }
+
+    public record ObjectQuery(
+            ShardId shard,
+            @OrEmpty String group,
+            Optional<String> name,
+            @IfSet boolean orStandby) implements ShardRequest {}
+
+    /** An encoded listing in pieces, because JSON readers refuse very long texts. */
+    public record Pieces(List<Bytes> objects) {
+        public Listing listing() {
+            ByteArrayOutputStream all = new ByteArrayOutputStream();
+            objects.forEach(piece -> all.writeBytes(piece.toArray()));
+            return Listing.decode(Bytes.wrap(all.toByteArray()));
+        }
+    }
+
+    public record ObjectChange(ShardId shard, @OrEmpty String group, Bytes command) implements ShardRequest {}
+
+    /** @param besides true for a restored copy, which replaces no primary */
+    public record Promote(ShardId shard, boolean besides) implements ShardRequest {}
+
+    /** @param successor the history of the shard that took its place */
+    public record Demote(ShardId shard, Optional<Boolean> forGood, Optional<Bytes> successor) implements ShardRequest {}
+
+    public record Fork(Lsn common, @OrNull Optional<String> doubt) {}
+
+    public record Snapshot(long id) {}
+
+    /** It has no bytes if it is not ready yet, and the state's LSN if it is the last. */
+    public record Page(Optional<Bytes> bytes, Optional<Lsn> lsn) {}
+
+    public record Probe(String place) {}
+
+    public record Probed(Optional<String> problem) {}
+
+    private LogOps() {}
+}

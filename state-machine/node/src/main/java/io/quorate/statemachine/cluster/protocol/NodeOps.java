@@ -1,0 +1,88 @@
+package io.quorate.statemachine.cluster.protocol;
+
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
+
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.log.VersionRange;
+import io.quorate.wal.membership.MemberState;
+import io.quorate.wal.stripe.chunk.ChunkUse;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The operations on nodes. Those named {@code nodes.*} go to the leader of the metadata shard. */
+@SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
+public final class NodeOps {
+    public static final AdminOperation<Empty, Hello> HELLO = read("hello", Empty.class, Hello.class, Access.STATUS);
+    public static final AdminOperation<Empty, Members> MEMBERS =
+            read("members", Empty.class, Members.class, Access.STATUS);
+    public static final AdminOperation<Join, Hello> JOIN = change("cluster.join", Join.class, Hello.class);
+    public static final AdminOperation<Dismiss, Hello> DISMISS = change("node.dismiss", Dismiss.class, Hello.class);
+    public static final AdminOperation<Empty, Nodes> LIST = read("nodes.list", Empty.class, Nodes.class, Access.STATUS);
+    public static final AdminOperation<Lookup, Standing> STANDING =
+            read("nodes.standing", Lookup.class, Standing.class, Access.OPERATOR);
+    public static final AdminOperation<Register, NodeRecord> REGISTER =
+            change("nodes.register", Register.class, NodeRecord.class);
+    public static final AdminOperation<Place, NodeRecord> PLACE = change("nodes.place", Place.class, NodeRecord.class);
+    public static final AdminOperation<Use, NodeRecord> USE = change("nodes.use", Use.class, NodeRecord.class);
+    public static final AdminOperation<Remove, NodeRecord> REMOVE =
+            change("nodes.remove", Remove.class, NodeRecord.class);
+
+    public record Hello(
+            VersionRange featureLevels,
+            Optional<String> dismissed,
+            Optional<String> problem,
+            NodeId node,
+            PeerId peer,
+            String address,
+            Optional<String> run,
+            @OrNull Optional<ClusterId> cluster) {}
+
+    public record Join(ClusterId cluster) {}
+
+    public record Dismiss(Optional<PeerId> peer) {}
+
+    public record Nodes(List<NodeRecord> nodes) {}
+
+    public record Lookup(PeerId peer) {}
+
+    public record Standing(ClusterId cluster, Optional<String> removed, Optional<String> address) {}
+
+    public record Register(PeerId peer, String address, VersionRange featureLevels) {}
+
+    public record Place(NodeId node, @OrEmpty String zone) {}
+
+    public record Use(NodeId node, ChunkUse chunks) {}
+
+    public record Remove(
+            NodeId node, Optional<PeerId> peer, @IfSet boolean dryRun) {}
+
+    public record Members(
+            PeerId self,
+            @OrNull Optional<PeerId> coordinator,
+            int localHealth,
+            @OrNull Optional<String> duplicateOf,
+            List<Seen> members,
+            List<String> unanswered,
+            Map<String, Long> counters) {}
+
+    public record Seen(
+            NodeId node,
+            PeerId peer,
+            String address,
+            MemberState state,
+            long incarnationNumber,
+            List<PeerId> suspectedBy,
+            List<PeerId> refuted) {}
+
+    private NodeOps() {}
+}
