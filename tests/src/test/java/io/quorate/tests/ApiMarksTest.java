@@ -76,6 +76,9 @@ class ApiMarksTest {
                     "io.quorate.statemachine.node.ClusterLook shows com.fasterxml.jackson.databind.JsonNode",
                     "operators' answers are JSON documents, whose fields are stable"),
             Map.entry(
+                    "io.quorate.statemachine.cluster.status.NodeStatus shows io.quorate.statemachine.",
+                    "two parts of the reply are for the product's own commands; marked internal there"),
+            Map.entry(
                     "io.quorate.statemachine.host.HostedShard shows io.quorate.statemachine.host.ShardShipping",
                     "standbys and archives are the node's own, which sends to them; marked internal there"),
             Map.entry(

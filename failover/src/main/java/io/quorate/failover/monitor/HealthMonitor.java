@@ -3,6 +3,8 @@ package io.quorate.failover.monitor;
 import io.quorate.failover.detector.HealthEvent;
 import io.quorate.failover.detector.HealthReport;
 import io.quorate.failover.detector.HealthSettings;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.topology.PeerId;
@@ -13,8 +15,9 @@ import java.util.function.Consumer;
 
 /** The module that watches the cluster's health while its node serves. Thread-safe. */
 public final class HealthMonitor implements NodeModule, HealthSource {
-    /** The name of the admin operation, and of the field in a node's status, that give the node's view as JSON. */
-    public static final String HEALTH = "health";
+    /** Gives the node's view. */
+    public static final AdminOperation<AdminOperation.Empty, NodeStatus.Monitor> HEALTH = AdminOperation.read(
+            "health", AdminOperation.Empty.class, NodeStatus.Monitor.class, AdminOperation.Access.STATUS);
 
     private final PeerId self;
     private final HealthSettings settings;
@@ -29,9 +32,8 @@ public final class HealthMonitor implements NodeModule, HealthSource {
 
     @Override
     public void start(ModuleContext node) {
-        node.serveToReaders(
-                HEALTH, arguments -> HealthJson.write(report())); // first, because it refuses a second monitor
-        node.addToStatus(HEALTH, () -> HealthJson.write(report()));
+        node.serve(HEALTH, request -> HealthJson.write(report())); // first, because it refuses a second monitor
+        node.addToStatus(() -> HealthJson.write(report()));
         MonitorLoop loop = new MonitorLoop(node, settings, listeners);
         running = Optional.of(loop);
         loop.start();

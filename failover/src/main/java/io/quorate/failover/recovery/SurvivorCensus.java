@@ -43,7 +43,7 @@ final class SurvivorCensus {
 
     private Survivors take() {
         ClusterId cluster = ClusterId.parse(calls.cluster());
-        for (JsonNode status : calls.everybody().nodes()) {
+        for (JsonNode status : calls.everybodyAsJson()) {
             asked.add(status.path("address").asText());
             if (!status.has("error")) {
                 visit(status);

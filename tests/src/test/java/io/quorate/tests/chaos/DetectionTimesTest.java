@@ -181,7 +181,7 @@ class DetectionTimesTest {
     private JsonNode view(int observer) {
         return calls.call(
                 cluster.nodes().address(observer),
-                HealthMonitor.HEALTH,
+                HealthMonitor.HEALTH.name(),
                 DescriptorJson.object(),
                 Duration.ofSeconds(5));
     }

@@ -3,7 +3,6 @@ package io.quorate.cli.command.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.quorate.failover.detector.HealthCause;
-import io.quorate.failover.monitor.HealthMonitor;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -80,7 +79,7 @@ final class ObservedHealth {
     }
 
     private static JsonNode viewOf(JsonNode status) {
-        return status.path(HealthMonitor.HEALTH);
+        return status.path("health");
     }
 
     private static JsonNode metadataOf(JsonNode status) {

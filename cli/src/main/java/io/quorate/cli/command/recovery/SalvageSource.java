@@ -79,7 +79,7 @@ sealed interface SalvageSource {
     record InCluster(ClusterCalls calls, Consumer<String> progress) implements SalvageSource {
         @Override
         public List<SetAsideReplica> list() {
-            List<JsonNode> nodes = calls.everybody().nodes();
+            List<JsonNode> nodes = calls.everybodyAsJson();
             List<String> silent = nodes.stream()
                     .filter(node -> node.has("error"))
                     .map(node -> node.path("address").asText())
@@ -145,7 +145,7 @@ sealed interface SalvageSource {
 
         /** Finds the running node that has a replica. A removed node is known only by its report. */
         private Optional<String> addressOf(SetAsideReplica replica) {
-            return calls.everybody().nodes().stream()
+            return calls.everybodyAsJson().stream()
                     .filter(node -> SetAsideReplica.in(List.of(node)).contains(replica))
                     .map(node -> node.path("address").asText())
                     .filter(address -> holds(address, replica))

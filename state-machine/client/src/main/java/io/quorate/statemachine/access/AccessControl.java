@@ -14,6 +14,7 @@ public final class AccessControl {
 
     private final AuditLog audit;
     private volatile Optional<AccessPolicy> policy;
+    private volatile Optional<String> rejection = Optional.empty();
 
     public AccessControl(NodeId node, Optional<AccessPolicy> policy) {
         this.audit = new AuditLog(line -> log.info("[{}] {}", node, line), System::nanoTime);
@@ -43,6 +44,16 @@ public final class AccessControl {
             policy = Optional.of(next);
             audit.action(next.toString(), "access policy replaced");
         }
+    }
+
+    /** Sets why the policy's source cannot be applied, or clears that. The node's status shows the text to all readers. */
+    public void reportRejection(Optional<String> reason) {
+        rejection = reason;
+    }
+
+    /** Returns why the policy in force is not the one in its source. */
+    public Optional<String> rejection() {
+        return rejection;
     }
 
     /** Writes the number of refusals that the audit log left out, if that is due. A node calls this periodically. */

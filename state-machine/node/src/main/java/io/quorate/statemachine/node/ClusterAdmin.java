@@ -12,8 +12,12 @@ import io.quorate.statemachine.cluster.admin.ShardRemoval;
 import io.quorate.statemachine.cluster.admin.VersionRaise;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.net.NodeAddress;
@@ -157,8 +161,21 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** The same, with what the cluster's metadata lists. */
     public ClusterLook look() {
-        ClusterCalls.Census all = calls.everybody();
-        return new ClusterLook(all.nodes(), all.registered(), all.shards());
+        Census all = calls.everybody();
+        return new ClusterLook(
+                all.all().stream().<JsonNode>map(AdminJson::write).toList(),
+                all.registered().map(AdminJson::write),
+                all.shards().map(AdminJson::write));
+    }
+
+    /** Returns the status of each node that answers. */
+    public List<NodeStatus> nodeStatuses() {
+        return calls.everybody().nodes();
+    }
+
+    /** Returns a shard's status on its leader, or on any member of a gossip shard, with that node's address. */
+    public ReplicaStatus leaderStatus(ShardId shard) {
+        return calls.awaitLeaderOrMaster(shard, calls.deadline());
     }
 
     /**

@@ -80,7 +80,7 @@ final class MemberChanges {
     /** Moves leaders from nodes that lead more than others could; what fails is named, and the others are moved all the same. */
     JsonNode balanceLeaders(boolean dryRun) {
         calls.cluster(); // or says why there is none
-        List<JsonNode> answering = calls.everybody().nodes().stream()
+        List<JsonNode> answering = calls.everybodyAsJson().stream()
                 .filter(node -> !node.has("error"))
                 .toList();
         ObjectNode answer = ClusterCalls.none();

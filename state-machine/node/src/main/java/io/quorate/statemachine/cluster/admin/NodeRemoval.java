@@ -88,7 +88,7 @@ public final class NodeRemoval {
     private void checkNoMember(NodeId node, long deadline) {
         calls.eventually(deadline, "leaders of all shards", () -> {
             JsonNode shards = calls.onLeader(MetadataShard.ID, "shards.list", ClusterCalls.none(), deadline);
-            Collection<JsonNode> statuses = calls.everybody().nodes();
+            Collection<JsonNode> statuses = calls.everybodyAsJson();
             List<String> having = new ArrayList<>();
             for (JsonNode record : shards.path("shards")) {
                 String shard = record.path("descriptor").path("shard").asText();

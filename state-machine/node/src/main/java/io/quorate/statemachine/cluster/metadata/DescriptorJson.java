@@ -13,7 +13,6 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.CorruptFormatException;
-import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.VersionRange;
 import java.util.ArrayList;
@@ -97,28 +96,6 @@ public final class DescriptorJson {
     public static Peer readPeer(JsonNode node) {
         return parse(() ->
                 new Peer(PeerId.parse(text(node, "id")), text(node, "address"), Role.valueOf(text(node, "role"))));
-    }
-
-    public static ObjectNode write(ShardDescriptor descriptor, LogStatus status) {
-        ObjectNode node = object();
-        node.put("shard", descriptor.shard().value());
-        node.put("application", descriptor.application());
-        node.put("generation", descriptor.generation().value());
-        node.put("consensus", descriptor.consensus().engine());
-        node.set("descriptor", write(descriptor));
-        node.put("self", status.self().toString());
-        node.put("leader", status.leader().map(PeerId::toString).orElse(null));
-        node.put("leads", status.leads());
-        node.put("epoch", status.epoch());
-        node.put("appliedLsn", status.applied().value());
-        node.put("appliedIndex", status.appliedIndex());
-        node.put("committedIndex", status.committedIndex());
-        node.put("receivedBytes", status.receivedBytes());
-        node.set("versions", write(status.versions()));
-        node.put("problem", status.health().orElse(null));
-        node.putArray("peers");
-        status.peers().forEach(peer -> node.withArray("/peers").add(write(peer)));
-        return node;
     }
 
     public static ObjectNode write(LogVersions versions) {

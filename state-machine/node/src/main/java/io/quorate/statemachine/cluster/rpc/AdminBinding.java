@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.core.SeedPoll;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import java.util.LinkedHashMap;
@@ -53,12 +54,12 @@ public final class AdminBinding {
      * @return the questions that were asked, by seed, so that the caller need not repeat them
      * @throws AdminException {@code WRONG_CLUSTER} if the seeds belong to different clusters
      */
-    Map<String, CompletableFuture<JsonNode>> poll(
-            List<String> seeds, Function<String, CompletableFuture<JsonNode>> askStatus) {
+    Map<String, CompletableFuture<NodeStatus>> poll(
+            List<String> seeds, Function<String, CompletableFuture<NodeStatus>> askStatus) {
         if (cluster().isPresent()) {
             return Map.of();
         }
-        Map<String, CompletableFuture<JsonNode>> asked = new LinkedHashMap<>();
+        Map<String, CompletableFuture<NodeStatus>> asked = new LinkedHashMap<>();
         seeds.forEach(seed -> asked.computeIfAbsent(seed, askStatus));
         BlockingQueue<String> done = new LinkedBlockingQueue<>();
         asked.forEach((seed, question) -> question.whenComplete((status, failure) -> done.add(seed)));
@@ -89,8 +90,10 @@ public final class AdminBinding {
         }
     }
 
-    private static void count(SeedPoll poll, String seed, CompletableFuture<JsonNode> question) {
-        Optional<ClusterId> its = question.isCompletedExceptionally() ? Optional.empty() : clusterIn(question.join());
+    private static void count(SeedPoll poll, String seed, CompletableFuture<NodeStatus> question) {
+        Optional<ClusterId> its = question.isCompletedExceptionally()
+                ? Optional.empty()
+                : question.join().cluster();
         if (its.isPresent()) {
             poll.answered(seed, its.get(), NodeWalk.addressesIn(question.join()), System.nanoTime());
         } else {
@@ -117,9 +120,9 @@ public final class AdminBinding {
      *
      * @throws AdminException {@code WRONG_CLUSTER} if it does
      */
-    JsonNode checked(String address, JsonNode status) {
+    <T> T checked(String address, Optional<ClusterId> its, T status) {
         Optional<ClusterId> bound = cluster();
-        Optional<ClusterId> its = clusterIn(status);
+
         if (bound.isPresent() && its.isPresent() && !its.equals(bound)) {
             foreign.put(address, its.get());
             throw new AdminException(WRONG_CLUSTER, SeedPoll.describeForeign(address, its.get(), bound.get()));

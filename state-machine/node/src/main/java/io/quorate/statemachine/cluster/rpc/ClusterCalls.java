@@ -2,14 +2,22 @@ package io.quorate.statemachine.cluster.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.client.core.SeedPoll;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -85,13 +93,13 @@ public final class ClusterCalls implements AutoCloseable {
     /** Asks for statuses: one thread a node, since a node that has not answered yet is not asked again. */
     private final ExecutorService asking;
 
-    private final Map<String, CompletableFuture<JsonNode>> questions = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<NodeStatus>> questions = new ConcurrentHashMap<>();
     /** Nodes that answered before: asked together with the seeds. */
     private final Set<String> known = ConcurrentHashMap.newKeySet();
     /** What is wrong with nodes is told once, however often they are tried. */
     private final Set<String> told = ConcurrentHashMap.newKeySet();
 
-    private final Set<String> lost = ConcurrentHashMap.newKeySet();
+    private final Set<PeerId> lost = ConcurrentHashMap.newKeySet();
 
     private volatile boolean changed;
     private volatile boolean followsProgress;
@@ -127,7 +135,9 @@ public final class ClusterCalls implements AutoCloseable {
         try {
             JsonNode answer = client.call(address, operation, binding.addressed(arguments), timeout);
             changed = changed || change;
-            return AdminProtocol.FOR_ANY_CLUSTER.contains(operation) ? binding.checked(address, answer) : answer;
+            return AdminProtocol.FOR_ANY_CLUSTER.contains(operation)
+                    ? binding.checked(address, AdminBinding.clusterIn(answer), answer)
+                    : answer;
         } catch (AdminException e) {
             changed = changed || change && UNDECIDED.contains(e.error());
             throw e;
@@ -192,7 +202,7 @@ public final class ClusterCalls implements AutoCloseable {
 
     /** Never again takes one of these peers for a leader, or for a member that can speak for a gossip shard. */
     public void ignoreLost(Set<PeerId> peers) {
-        peers.forEach(peer -> lost.add(peer.toString()));
+        lost.addAll(peers);
     }
 
     public AdminBinding binding() {
@@ -205,35 +215,37 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     private NodeWalk walk() {
-        return walk(none());
+        return walk(StatusRequest.ALL);
     }
 
     /** For one shard: with hundreds of them, what a node says of all is long. */
     private NodeWalk walk(ShardId shard) {
-        return walk(none().put("shard", shard.value()));
+        return walk(StatusRequest.of(shard));
     }
 
     /** To the walk, a node of another cluster is one that does not answer. */
-    private NodeWalk walk(ObjectNode wanted) {
-        Map<String, CompletableFuture<JsonNode>> asked = binding.poll(seeds, seed -> askStatus(seed, wanted));
+    private NodeWalk walk(StatusRequest wanted) {
+        Map<String, CompletableFuture<NodeStatus>> asked = binding.poll(seeds, seed -> askStatus(seed, wanted));
         // The first seed to answer may be the one that has missed a newer generation.
         CompletableFuture.allOf(asked.entrySet().stream()
                         .map(seed -> seed.getValue()
-                                .thenAccept(status -> newest.note(binding.checked(seed.getKey(), status))))
+                                .thenAccept(status ->
+                                        newest.note(binding.checked(seed.getKey(), status.cluster(), status))))
                         .toArray(CompletableFuture<?>[]::new))
                 .exceptionally(silent -> null)
                 .completeOnTimeout(null, SeedPoll.GENERATION_GRACE_NANOS, TimeUnit.NANOSECONDS)
                 .join();
         return new NodeWalk(address -> (asked.containsKey(address) ? asked.get(address) : askStatus(address, wanted))
-                .thenApply(status -> newest.note(binding.checked(address, status))));
+                .thenApply(status -> newest.note(binding.checked(address, status.cluster(), status))));
     }
 
-    private CompletableFuture<JsonNode> askStatus(String address, ObjectNode wanted) {
+    private CompletableFuture<NodeStatus> askStatus(String address, StatusRequest wanted) {
         Duration step = patience.compareTo(STEP) < 0 ? patience : STEP;
         questions.values().removeIf(CompletableFuture::isDone);
         return questions.computeIfAbsent(
-                address + wanted,
-                question -> CompletableFuture.supplyAsync(() -> client.call(address, "status", wanted, step), asking));
+                address + wanted.shard(),
+                question -> CompletableFuture.supplyAsync(
+                        () -> client.call(address, StatusRequest.STATUS, wanted, step), asking));
     }
 
     private List<String> starts() {
@@ -242,49 +254,42 @@ public final class ClusterCalls implements AutoCloseable {
         return starts;
     }
 
-    /** The status of each node, and the metadata's lists of nodes and shards if they can be read. */
-    public record Census(List<JsonNode> nodes, Optional<JsonNode> registered, Optional<JsonNode> shards) {}
-
     /** Asks every node that can be found. */
     public Census everybody() {
         NodeWalk walk = walk();
-        BiFunction<String, JsonNode, Optional<JsonNode>> nobody = (address, status) -> Optional.empty();
-        walk.find(starts(), nobody);
+        walk.find(starts(), (address, status) -> Optional.empty());
         walk.requirePermission();
-        Optional<JsonNode> nodes = listed(walk, "nodes");
-        nodes.ifPresent(list -> walk.find(addresses(list), nobody));
-        Optional<JsonNode> shards = nodes.isPresent() ? listed(walk, "shards") : Optional.empty();
-        List<JsonNode> all = walk.everybody();
-        for (JsonNode node : all) {
-            String address = node.path("address").asText();
-            AdminException failure = walk.silent().get(address);
-            if (node.has("error") && failure.error().equals(AdminBinding.WRONG_CLUSTER)) {
-                binding.foreignAt(address).ifPresent(its -> ((ObjectNode) node).put("cluster", its.toString()));
-            }
-        }
-        return new Census(all, nodes, shards);
+        Optional<List<NodeRecord>> nodes = listed(walk, "nodes", NodeRecord[].class);
+        walk.find(addresses(nodes), (address, status) -> Optional.empty());
+        Optional<List<ShardRecord>> shards = nodes.flatMap(readable -> listed(walk, "shards", ShardRecord[].class));
+        List<Census.Silent> silent = new ArrayList<>();
+        walk.silent()
+                .forEach((address, failure) -> silent.add(new Census.Silent(
+                        address,
+                        failure.getMessage(),
+                        failure.error().equals(PermissionDeniedException.ERROR),
+                        binding.foreignAt(address).filter(its -> failure.error().equals(AdminBinding.WRONG_CLUSTER)))));
+        return new Census(walk.statuses(), silent, nodes, shards);
     }
 
     /** Addresses of all nodes of the cluster's metadata; empty if that cannot be read. */
     private List<String> registered(NodeWalk walk) {
-        return listed(walk, "nodes").map(ClusterCalls::addresses).orElse(List.of());
+        return addresses(listed(walk, "nodes", NodeRecord[].class));
     }
 
-    private static List<String> addresses(JsonNode nodes) {
-        List<String> addresses = new ArrayList<>();
-        nodes.forEach(node -> addresses.add(node.path("address").asText()));
-        return addresses;
+    private static List<String> addresses(Optional<List<NodeRecord>> nodes) {
+        return nodes.orElse(List.of()).stream().map(NodeRecord::address).toList();
     }
 
     /** A list of the cluster's metadata, by one question to the leader if the walk has met it; empty if it cannot be read. */
-    private Optional<JsonNode> listed(NodeWalk walk, String what) {
-        Optional<JsonNode> metadata = walk.find(List.of(), leaderOf(MetadataShard.ID));
+    private <T> Optional<List<T>> listed(NodeWalk walk, String what, Class<T[]> type) {
+        Optional<ReplicaStatus> metadata = walk.find(List.of(), leaderOf(MetadataShard.ID));
         if (metadata.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(call(metadata.get().path("address").asText(), what + ".list", none(), STEP)
-                    .path(what));
+            return Optional.of(List.of(AdminJson.read(
+                    call(metadata.get().address(), what + ".list", none(), STEP).path(what), type)));
         } catch (AdminException unavailable) {
             tell("the cluster's list of " + what + " cannot be read: " + unavailable.getMessage());
             return Optional.empty();
@@ -297,20 +302,10 @@ public final class ClusterCalls implements AutoCloseable {
         }
     }
 
-    static Optional<JsonNode> replica(JsonNode status, ShardId shard) {
-        for (JsonNode replica : status.path("shards")) {
-            if (replica.path("shard").asText().equals(shard.value())) {
-                return Optional.of(replica);
-            }
-        }
-        return Optional.empty();
-    }
-
-    private BiFunction<String, JsonNode, Optional<JsonNode>> leaderOf(ShardId shard) {
+    private BiFunction<String, NodeStatus, Optional<ReplicaStatus>> leaderOf(ShardId shard) {
         return (address, status) -> newest.replica(status, shard)
-                .filter(replica -> !lost.contains(status.path("peer").asText()))
-                .filter(ClusterCalls::knowsMembers)
-                .map(replica -> replica.<ObjectNode>deepCopy().put("address", address));
+                .filter(replica -> !lost.contains(status.peer()) && replica.knowsMembers())
+                .map(replica -> replica.at(address));
     }
 
     /**
@@ -320,9 +315,9 @@ public final class ClusterCalls implements AutoCloseable {
      * @throws AdminException {@code UNKNOWN_SHARD} if the cluster's metadata has no such shard, {@code NO_CLUSTER} if the seeds are
      *     parts of none, {@code NO_LEADER} or {@code UNREACHABLE} if it cannot be found now
      */
-    public JsonNode findLeader(ShardId shard, Collection<String> more) {
-        JsonNode found = findLeaderOrMaster(shard, more);
-        if (isMultiMaster(found)) {
+    public ReplicaStatus locateLeader(ShardId shard, Collection<String> more) {
+        ReplicaStatus found = findLeaderOrMaster(shard, more);
+        if (found.isMultiMaster()) {
             throw AdminProtocol.needsLeader(shard);
         }
         return found;
@@ -342,16 +337,16 @@ public final class ClusterCalls implements AutoCloseable {
                                 .contains(replica.path("self").asText());
     }
 
-    /** As {@link #leader}, but any member of a gossip shard will do. */
-    public JsonNode leaderOrMaster(ShardId shard, long deadline) {
+    /** As {@link #awaitLeader}, but any member of a gossip shard will do. */
+    public ReplicaStatus awaitLeaderOrMaster(ShardId shard, long deadline) {
         return eventually(deadline, "leader of shard " + shard, () -> findLeaderOrMaster(shard, List.of()));
     }
 
-    private JsonNode findLeaderOrMaster(ShardId shard, Collection<String> more) {
+    private ReplicaStatus findLeaderOrMaster(ShardId shard, Collection<String> more) {
         NodeWalk walk = walk(shard);
         List<String> starts = starts();
         starts.addAll(more);
-        Optional<JsonNode> leader = walk.find(starts, leaderOf(shard));
+        Optional<ReplicaStatus> leader = walk.find(starts, leaderOf(shard));
         if (leader.isEmpty()) {
             requireCluster(walk);
             leader = walk.find(registered(walk), leaderOf(shard));
@@ -399,7 +394,8 @@ public final class ClusterCalls implements AutoCloseable {
     /** Refuses where it is certain, or all that can be said, that the seeds are parts of no cluster. */
     private void requireCluster(NodeWalk walk) {
         walk.requirePermission();
-        if (clusterOf(walk).isPresent()) {
+        if (walk.statuses().values().stream()
+                .anyMatch(status -> status.cluster().isPresent())) {
             return;
         }
         List<AdminException> silent = List.copyOf(walk.silent().values());
@@ -427,20 +423,11 @@ public final class ClusterCalls implements AutoCloseable {
         return known.isEmpty() && System.nanoTime() - reachedBy >= 0;
     }
 
-    private static Optional<String> clusterOf(NodeWalk walk) {
-        return walk.statuses().values().stream()
-                .map(status -> status.path("cluster"))
-                .filter(JsonNode::isTextual)
-                .map(JsonNode::asText)
-                .findFirst();
-    }
-
     /** Id of the cluster, by the word of any node. */
     public String cluster() {
         NodeWalk walk = walk();
-        Optional<String> cluster = walk.find(
-                starts(),
-                (address, status) -> Optional.ofNullable(status.path("cluster").textValue()));
+        Optional<String> cluster =
+                walk.find(starts(), (address, status) -> status.cluster().map(ClusterId::toString));
         if (cluster.isEmpty()) {
             requireCluster(walk);
         }
@@ -449,11 +436,12 @@ public final class ClusterCalls implements AutoCloseable {
 
     /** What the metadata knows of a shard. */
     private JsonNode record(NodeWalk walk, ShardId shard) {
-        JsonNode metadata = walk.find(List.of(), leaderOf(MetadataShard.ID)).orElseThrow(() -> noLeader(shard, walk));
+        ReplicaStatus metadata =
+                walk.find(List.of(), leaderOf(MetadataShard.ID)).orElseThrow(() -> noLeader(shard, walk));
         List<String> names = new ArrayList<>();
         ObjectNode wanted = none().put("lookingFor", shard.value());
-        for (JsonNode record : call(metadata.path("address").asText(), "shards.list", wanted, STEP)
-                .path("shards")) {
+        for (JsonNode record :
+                call(metadata.address(), "shards.list", wanted, STEP).path("shards")) {
             String name = record.path("descriptor").path("shard").asText();
             if (name.equals(shard.value())) {
                 return record;
@@ -473,25 +461,25 @@ public final class ClusterCalls implements AutoCloseable {
     /** Descriptor of a shard with its present members: by the first member that answers, else by the metadata. */
     public JsonNode descriptor(ShardId shard) {
         NodeWalk walk = walk(shard);
-        Optional<JsonNode> replica = walk.find(starts(), (address, status) -> newest.replica(status, shard));
+        Optional<ReplicaStatus> replica = walk.find(starts(), (address, status) -> newest.replica(status, shard));
         if (replica.isEmpty()) {
             requireCluster(walk);
             return record(walk, shard).path("descriptor");
         }
-        ObjectNode descriptor = replica.get().path("descriptor").deepCopy();
-        JsonNode peers = replica.get().path("peers");
-        return peers.isEmpty() ? descriptor : descriptor.set("peers", peers);
+        ShardDescriptor descriptor = replica.get().descriptor().orElseThrow();
+        List<Peer> peers = replica.get().peers();
+        return DescriptorJson.write(peers.isEmpty() ? descriptor : descriptor.withPeers(peers));
     }
 
     /** The same, beginning with its members, too. */
-    public JsonNode findLeader(ShardDescriptor shard) {
-        return findLeader(
+    public ReplicaStatus locateLeader(ShardDescriptor shard) {
+        return locateLeader(
                 shard.shard(), shard.peers().stream().map(Peer::address).toList());
     }
 
-    /** As {@link #findLeader}, of whoever can be asked; waits until there is one. */
-    public JsonNode leader(ShardId shard, long deadline) {
-        return eventually(deadline, "leader of shard " + shard, () -> findLeader(shard, List.of()));
+    /** As {@link #locateLeader}, of whoever can be asked; waits until there is one. */
+    public ReplicaStatus awaitLeader(ShardId shard, long deadline) {
+        return eventually(deadline, "leader of shard " + shard, () -> locateLeader(shard, List.of()));
     }
 
     public void register(Peer peer, JsonNode hello, long deadline) {
@@ -502,18 +490,20 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     /** A shard's status on one node; empty if it is not served there, or nobody answers. */
-    public Optional<JsonNode> statusOf(ShardId shard, String address) {
+    public Optional<ReplicaStatus> replicaOn(ShardId shard, String address) {
         try {
-            return replica(call(address, "status", none().put("shard", shard.value()), STEP), shard);
+            return call(address, StatusRequest.STATUS, StatusRequest.of(shard), STEP)
+                    .replica(shard);
         } catch (AdminException unreachable) {
             return Optional.empty();
         }
     }
 
     /** The same on a member's node; also empty if another node has its address. */
-    public Optional<JsonNode> statusOf(ShardId shard, Peer peer) {
+    public Optional<ReplicaStatus> replicaOn(ShardId shard, Peer peer) {
         try {
-            return replica(call(peer, "status", none().put("shard", shard.value()), STEP), shard);
+            return call(peer, StatusRequest.STATUS, StatusRequest.of(shard), STEP)
+                    .replica(shard);
         } catch (AdminException unreachable) {
             return Optional.empty();
         }
@@ -548,8 +538,8 @@ public final class ClusterCalls implements AutoCloseable {
     /** Calls an operation on a shard's leader, and again on the next one if it moved. */
     public JsonNode onLeader(ShardId shard, String operation, ObjectNode arguments, long deadline) {
         return eventually(deadline, "'" + operation + "' on the leader of " + shard, () -> {
-            JsonNode leader = findLeader(shard, List.of());
-            return call(leader.path("address").asText(), operation, arguments, remaining(deadline));
+            ReplicaStatus leader = locateLeader(shard, List.of());
+            return call(leader.address(), operation, arguments, remaining(deadline));
         });
     }
 
@@ -595,5 +585,33 @@ public final class ClusterCalls implements AutoCloseable {
     public void close() {
         client.close();
         asking.shutdownNow();
+    }
+
+    public JsonNode findLeader(ShardId shard, Collection<String> more) {
+        return AdminJson.write(locateLeader(shard, more));
+    }
+
+    public JsonNode findLeader(ShardDescriptor shard) {
+        return AdminJson.write(locateLeader(shard));
+    }
+
+    public JsonNode leader(ShardId shard, long deadline) {
+        return AdminJson.write(awaitLeader(shard, deadline));
+    }
+
+    public JsonNode leaderOrMaster(ShardId shard, long deadline) {
+        return AdminJson.write(awaitLeaderOrMaster(shard, deadline));
+    }
+
+    public Optional<JsonNode> statusOf(ShardId shard, String address) {
+        return replicaOn(shard, address).map(AdminJson::write);
+    }
+
+    public Optional<JsonNode> statusOf(ShardId shard, Peer peer) {
+        return replicaOn(shard, peer).map(AdminJson::write);
+    }
+
+    public List<JsonNode> everybodyAsJson() {
+        return everybody().all().stream().<JsonNode>map(AdminJson::write).toList();
     }
 }

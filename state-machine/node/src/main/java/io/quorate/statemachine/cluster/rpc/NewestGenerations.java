@@ -2,6 +2,8 @@ package io.quorate.statemachine.cluster.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.authority.GenerationFloor;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
@@ -13,11 +15,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Remembers the newest generation of each shard that any node's status has named, so that no call goes to an older one. Thread-safe. */
 public final class NewestGenerations {
-    /** The field of a node's status with the generation of the metadata from which its facts come. */
-    public static final String ERA = "metadataGeneration";
-
-    /** The field of a node's status that maps shards to the lowest generations that may serve them. */
-    public static final String FLOORS = "lowestGenerations";
 
     /** The field of a node's status that lists its stale replicas and rival nodes, in words. */
     public static final String PROBLEMS = "stale";
@@ -35,27 +32,23 @@ public final class NewestGenerations {
     }
 
     /** Takes note of a node's status, and returns it. */
-    JsonNode note(JsonNode status) {
-        status.path(FLOORS)
-                .properties()
-                .forEach(
-                        floor -> floors.merge(floor.getKey(), floorOf(status, floor.getValue()), GenerationFloor::max));
-        for (JsonNode replica : status.path("shards")) {
-            floors.merge(
-                    replica.path("shard").asText(), floorOf(status, replica.path("generation")), GenerationFloor::max);
+    NodeStatus note(NodeStatus status) {
+        status.lowestGenerations()
+                .forEach((shard, floor) -> floors.merge(shard, floorOf(status, floor), GenerationFloor::max));
+        for (ReplicaStatus replica : status.shards()) {
+            floors.merge(replica.shard().value(), floorOf(status, replica.generation()), GenerationFloor::max);
         }
         return status;
     }
 
     /** Returns a node's replica of a shard, unless it is known to be superseded. */
-    Optional<JsonNode> replica(JsonNode status, ShardId shard) {
+    Optional<ReplicaStatus> replica(NodeStatus status, ShardId shard) {
         GenerationFloor floor = floors.getOrDefault(shard.value(), GenerationFloor.NONE);
-        return ClusterCalls.replica(status, shard)
-                .filter(replica -> !replica.path(SUPERSEDED).asBoolean()
-                        && floor.admits(floorOf(status, replica.path("generation"))));
+        return status.replica(shard)
+                .filter(replica -> !replica.superseded() && floor.admits(floorOf(status, replica.generation())));
     }
 
-    private static GenerationFloor floorOf(JsonNode status, JsonNode generation) {
-        return new GenerationFloor(new Generation(status.path(ERA).asLong(1)), new Generation(generation.asLong(1)));
+    private static GenerationFloor floorOf(NodeStatus status, Generation generation) {
+        return new GenerationFloor(status.metadataGeneration().orElse(Generation.FIRST), generation);
     }
 }

@@ -1,7 +1,9 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
@@ -13,8 +15,6 @@ import java.util.Optional;
 public final class NodeProblems {
     /** The field of a node's status, and of a replica's, that says why it does not work. */
     public static final String PROBLEM = "problem";
-    /** The field of a node's status that maps shards to the reasons why they could not be opened. */
-    public static final String UNOPENED = "unopened";
 
     private static final int MAX_CAUSES = 8;
 
@@ -37,13 +37,11 @@ public final class NodeProblems {
     }
 
     /** What these nodes say is wrong with themselves, and with their replicas of a shard and of the metadata. */
-    static List<String> of(Collection<JsonNode> statuses, ShardId shard) {
+    static List<String> of(Collection<NodeStatus> statuses, ShardId shard) {
         List<String> problems = new ArrayList<>();
-        for (JsonNode status : statuses) {
-            String node = status.path("node").asText();
-            text(status, "dismissed")
-                    .or(() -> text(status, PROBLEM))
-                    .ifPresent(why -> problems.add("node " + node + ": " + why));
+        for (NodeStatus status : statuses) {
+            NodeId node = status.node();
+            status.outOfService().ifPresent(why -> problems.add("node " + node + ": " + why));
             problemOf(status, shard).ifPresent(why -> problems.add(shard + " on " + node + ": " + why));
             if (!shard.equals(MetadataShard.ID)) {
                 problemOf(status, MetadataShard.ID)
@@ -59,13 +57,9 @@ public final class NodeProblems {
         return problem.contains(" is closed on this node: ");
     }
 
-    private static Optional<String> problemOf(JsonNode status, ShardId shard) {
-        return ClusterCalls.replica(status, shard)
-                .flatMap(replica -> text(replica, PROBLEM))
-                .or(() -> text(status.path(UNOPENED), shard.value()));
-    }
-
-    private static Optional<String> text(JsonNode json, String field) {
-        return Optional.ofNullable(json.path(field).textValue());
+    private static Optional<String> problemOf(NodeStatus status, ShardId shard) {
+        return status.replica(shard)
+                .flatMap(ReplicaStatus::problem)
+                .or(() -> Optional.ofNullable(status.unopened().get(shard.value())));
     }
 }

@@ -1,9 +1,7 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayDeque;
@@ -30,8 +28,8 @@ import java.util.function.Function;
 final class NodeWalk {
     private static final int AT_ONCE = 32;
 
-    private final Function<String, CompletableFuture<JsonNode>> question;
-    private final Map<String, JsonNode> statuses = new TreeMap<>();
+    private final Function<String, CompletableFuture<NodeStatus>> question;
+    private final Map<String, NodeStatus> statuses = new TreeMap<>();
     private final Map<String, AdminException> silent = new TreeMap<>();
     private final Set<String> seen = new TreeSet<>();
     private final Queue<String> waiting = new ArrayDeque<>();
@@ -40,15 +38,15 @@ final class NodeWalk {
 
     private int asked;
 
-    private record Answer(String address, JsonNode status, Throwable failure) {}
+    private record Answer(String address, NodeStatus status, Throwable failure) {}
 
     /** @param question asks the node at an address for its status; ends by itself, with an {@link AdminException} if it fails */
-    NodeWalk(Function<String, CompletableFuture<JsonNode>> question) {
+    NodeWalk(Function<String, CompletableFuture<NodeStatus>> question) {
         this.question = question;
     }
 
     /** What those that have answered say of themselves, by address. */
-    Map<String, JsonNode> statuses() {
+    Map<String, NodeStatus> statuses() {
         return Collections.unmodifiableMap(statuses);
     }
 
@@ -66,27 +64,13 @@ final class NodeWalk {
         }
     }
 
-    /** All that have been asked, by address: what they say, or their {@code address} and the {@code error}. */
-    List<JsonNode> everybody() {
-        Map<String, JsonNode> all = new TreeMap<>(statuses);
-        silent.forEach((address, failure) -> {
-            ObjectNode entry = DescriptorJson.object().put("address", address).put("error", failure.getMessage());
-            all.put(
-                    address,
-                    failure.error().equals(PermissionDeniedException.ERROR)
-                            ? entry.put(AdminProtocol.DENIED, true)
-                            : entry);
-        });
-        return List.copyOf(all.values());
-    }
-
     /**
      * Goes on with these addresses and those that the nodes there name.
      *
      * @param wanted given an address and a status; where it finds something, the walk stops there
      */
-    <T> Optional<T> find(Collection<String> addresses, BiFunction<String, JsonNode, Optional<T>> wanted) {
-        for (Map.Entry<String, JsonNode> known : statuses.entrySet()) {
+    <T> Optional<T> find(Collection<String> addresses, BiFunction<String, NodeStatus, Optional<T>> wanted) {
+        for (Map.Entry<String, NodeStatus> known : statuses.entrySet()) {
             Optional<T> found = wanted.apply(known.getKey(), known.getValue());
             if (found.isPresent()) {
                 return found;
@@ -110,13 +94,10 @@ final class NodeWalk {
     }
 
     /** The addresses of the nodes that a status names. */
-    static List<String> addressesIn(JsonNode status) {
+    static List<String> addressesIn(NodeStatus status) {
         List<String> addresses = new ArrayList<>();
-        for (JsonNode shard : status.path("shards")) {
-            shard.path("peers")
-                    .forEach(peer -> addresses.add(peer.path("address").asText()));
-        }
-        status.path("others").forEach(address -> addresses.add(address.asText()));
+        status.shards().forEach(replica -> replica.peers().forEach(peer -> addresses.add(peer.address())));
+        addresses.addAll(status.others());
         return addresses;
     }
 

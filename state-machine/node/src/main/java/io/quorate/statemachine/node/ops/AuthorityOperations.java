@@ -1,26 +1,20 @@
 package io.quorate.statemachine.node.ops;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.Ruling;
 import io.quorate.statemachine.cluster.metadata.MetadataFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
-import io.quorate.statemachine.cluster.rpc.NewestGenerations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.NodeAuthority;
-import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.Generation;
-import io.quorate.topology.ShardId;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects a node's {@link NodeAuthority} with its replica of the metadata and with its status. Thread-safe; calls block. */
+/** Connects a node's {@link NodeAuthority} with its replica of the metadata. Thread-safe; calls block. */
 public final class AuthorityOperations {
     private static final Logger log = LoggerFactory.getLogger(AuthorityOperations.class);
 
@@ -64,42 +58,6 @@ public final class AuthorityOperations {
             }
         } catch (AdminException e) {
             log.debug("the metadata's facts cannot be read now: {}", e.getMessage());
-        }
-    }
-
-    /** Adds the fields that {@link NewestGenerations} names to a status, which is of one shard if the arguments name one. */
-    JsonNode describe(JsonNode arguments, JsonNode status) {
-        node.host().ifPresent(host -> describe(host, arguments, (ObjectNode) status));
-        return status;
-    }
-
-    private static void describe(ShardHost host, JsonNode arguments, ObjectNode status) {
-        NodeAuthority authority = host.authority();
-        ClusterFacts facts = authority.facts();
-        status.put(NewestGenerations.ERA, facts.era().value());
-        for (JsonNode replica : status.path("shards")) {
-            if (host.find(new ShardId(replica.path("shard").asText()))
-                    .filter(found -> authority.rule(found) != Ruling.SERVE)
-                    .isPresent()) {
-                ((ObjectNode) replica).put(NewestGenerations.SUPERSEDED, true);
-            }
-        }
-        for (ShardId shard : facts.shards().keySet()) {
-            if (shard.equals(MetadataShard.ID)
-                    || shard.value().equals(arguments.path("shard").asText())) {
-                status.withObjectProperty(NewestGenerations.FLOORS)
-                        .put(shard.value(), facts.floorOf(shard).generation().value());
-                if (host.find(shard)
-                        .filter(found -> authority.rule(found) == Ruling.SERVE)
-                        .isEmpty()) {
-                    authority.membersOf(shard).peers().forEach(peer -> status.withArray("/others")
-                            .add(peer.address()));
-                }
-            }
-        }
-        if (!arguments.has("shard")) {
-            authority.problems().forEach(problem -> status.withArray("/" + NewestGenerations.PROBLEMS)
-                    .add(problem));
         }
     }
 }

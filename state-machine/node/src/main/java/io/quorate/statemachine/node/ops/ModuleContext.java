@@ -5,6 +5,7 @@ import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -76,6 +77,6 @@ public interface ModuleContext {
         }
     }
 
-    /** Adds a field to the node's answer to a {@code status} of all its shards. */
-    void addToStatus(String field, Supplier<JsonNode> value);
+    /** Adds the health monitor's view to the node's status. */
+    void addToStatus(Supplier<NodeStatus.Monitor> view);
 }

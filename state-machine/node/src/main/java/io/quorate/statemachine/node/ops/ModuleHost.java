@@ -1,6 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
@@ -161,8 +162,8 @@ public final class ModuleHost {
         }
 
         @Override
-        public void addToStatus(String field, Supplier<JsonNode> value) {
-            add(() -> operations.addToStatus(field, value));
+        public void addToStatus(Supplier<NodeStatus.Monitor> view) {
+            add(() -> operations.status().include(view));
         }
     }
 }

@@ -27,6 +27,7 @@ import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.AdminSender;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
+import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.identity.DataDirectoryException;
@@ -55,7 +56,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +65,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,7 +89,7 @@ public final class NodeOperations implements AdminHandler {
     private final ApplicationCatalog applications;
     private final Map<String, Function<JsonNode, JsonNode>> reads = new ConcurrentHashMap<>();
     private final Map<String, Function<JsonNode, JsonNode>> changes = new ConcurrentHashMap<>();
-    private final Map<String, Supplier<JsonNode>> statusFields = new ConcurrentHashMap<>();
+    private final StatusOperation status;
 
     public NodeOperations(
             LocalNode node,
@@ -104,7 +103,8 @@ public final class NodeOperations implements AdminHandler {
         this.authority = new AuthorityOperations(node);
         this.applications = applications;
         reads.put("hello", arguments -> hello());
-        reads.put("status", arguments -> authority.describe(arguments, status(arguments)));
+        this.status = new StatusOperation(node, unopened, access);
+        serve(StatusRequest.STATUS, status::answer);
         reads.put("digest", this::digest);
         reads.put("query", this::query);
         reads.put("versions.survey", arguments -> VersionOperations.survey(shard(arguments)));
@@ -209,12 +209,6 @@ public final class NodeOperations implements AdminHandler {
         Set<String> names = new TreeSet<>(reads.keySet());
         names.addAll(changes.keySet());
         return names;
-    }
-
-    /** Adds a module's field to the status, and returns what removes it. */
-    Runnable addToStatus(String field, Supplier<JsonNode> value) {
-        statusFields.put(field, value);
-        return () -> statusFields.remove(field, value);
     }
 
     @Override
@@ -378,57 +372,6 @@ public final class NodeOperations implements AdminHandler {
         ShardId shard = DescriptorJson.parse(() -> new ShardId(DescriptorJson.text(arguments, "shard")));
         return shards().find(shard)
                 .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' on this node"));
-    }
-
-    /** Of all shards here; or with {@code shard?} of that and the metadata shard, and {@code others}: addresses where to go on looking. */
-    private JsonNode status(JsonNode arguments) {
-        ObjectNode answer = (ObjectNode) hello();
-        answer.putArray("shards");
-        unopened.current().forEach((shard, why) -> answer.withObjectProperty(NodeProblems.UNOPENED)
-                .put(shard.value(), why));
-        if (arguments.has(BriefStatus.ARGUMENT)) {
-            node.host().ifPresent(host -> BriefStatus.addTo(answer, host, arguments.get(BriefStatus.ARGUMENT)));
-            statusFields.forEach((field, value) -> answer.set(field, value.get()));
-            return answer;
-        }
-        boolean all = !arguments.has("shard");
-        List<String> wanted = List.of(arguments.path("shard").asText(), MetadataShard.ID.value());
-        Set<Peer> others = new HashSet<>();
-        for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
-            ShardDescriptor descriptor = shard.descriptor();
-            if (all || wanted.contains(descriptor.shard().value())) {
-                ObjectNode replica = DescriptorJson.write(located(descriptor), shard.status())
-                        .put(ExpectedMembers.SUPPORTED, true);
-                shard.objects()
-                        .tiering()
-                        .ifPresent(policy -> replica.put(
-                                "stripes", policy.form().redundancy().toString()));
-                if (shard.ordering() == Ordering.TOTAL) {
-                    replica.setAll(StandbyOperations.write(shard));
-                }
-                answer.withArray("/shards").add(replica);
-            }
-            others.addAll(descriptor.peers());
-        }
-        if (all) {
-            statusFields.forEach((field, value) -> answer.set(field, value.get()));
-        } else {
-            others.stream()
-                    .map(peer -> node.host()
-                            .map(host -> host.addresses().locate(peer))
-                            .orElse(peer)
-                            .address())
-                    .distinct()
-                    .sorted()
-                    .forEach(answer.putArray("others")::add);
-        }
-        return answer;
-    }
-
-    private ShardDescriptor located(ShardDescriptor shard) {
-        return node.host()
-                .map(host -> shard.withPeers(host.addresses().locate(shard.peers())))
-                .orElse(shard);
     }
 
     private JsonNode digest(JsonNode arguments) {
@@ -624,5 +567,9 @@ public final class NodeOperations implements AdminHandler {
                                     : e.getCause().getMessage()),
                     e);
         }
+    }
+
+    StatusOperation status() {
+        return status;
     }
 }

@@ -1,7 +1,9 @@
 package io.quorate.statemachine.node.ops;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
@@ -28,9 +30,6 @@ import java.util.TreeSet;
 public final class ProtectionLapses {
     private static final String NOTE = "archive.ended";
     private static final String STATUS_FIELD = "lapses";
-
-    /** What does not work for a shard, with the next step. */
-    public record Lapse(String shard, String text) {}
 
     /** @param place where the shard was archived; empty to withdraw the note */
     public record EndedArchive(String shard, String place) {
@@ -75,7 +74,7 @@ public final class ProtectionLapses {
 
     public void addTo(NodeOperations operations) {
         operations.add(NOTE, json -> RecordJson.encode(note(RecordJson.decode(json, EndedArchive.class))), true);
-        operations.addToStatus(STATUS_FIELD, () -> RecordJson.encodeAll(find()));
+        operations.status().lapses = this::find;
     }
 
     /** Returns a sentence for each lapse that the statuses of some nodes name. */
@@ -83,7 +82,7 @@ public final class ProtectionLapses {
         Set<String> found = new TreeSet<>();
         for (JsonNode status : statuses) {
             for (JsonNode json : status.path(STATUS_FIELD)) {
-                Lapse lapse = RecordJson.decode(json, Lapse.class);
+                Lapse lapse = AdminJson.read(json, Lapse.class);
                 found.add("shard " + lapse.shard() + ": " + lapse.text());
             }
         }
@@ -96,41 +95,48 @@ public final class ProtectionLapses {
 
     private List<Lapse> find() {
         List<Lapse> found = new ArrayList<>();
-        ended.all().forEach(note -> found.add(new Lapse(note.shard(), note.describe())));
+        ended.all().forEach(note -> found.add(new Lapse(new ShardId(note.shard()), "archive", note.describe())));
         for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
             if (shard.ordering() == Ordering.TOTAL) {
-                List<String> texts = lapsesOf(shard);
-                if (!texts.isEmpty() && shard.status().leads()) {
-                    texts.forEach(text ->
-                            found.add(new Lapse(shard.descriptor().shard().value(), text)));
+                List<Lapse> lapses = lapsesOf(shard);
+                if (!lapses.isEmpty() && shard.status().leads()) {
+                    found.addAll(lapses);
                 }
             }
         }
         return found;
     }
 
-    private static List<String> lapsesOf(HostedShard shard) {
+    private static List<Lapse> lapsesOf(HostedShard shard) {
+        ShardId id = shard.descriptor().shard();
         Standing standing = shard.shipping().standing();
-        List<String> texts = new ArrayList<>();
+        List<Lapse> lapses = new ArrayList<>();
         if (standing.fork().isPresent()) {
             if (!standing.succeeded()) {
-                texts.add("a standby took its place, and it does not follow that yet (run 'quorate standby rejoin')");
+                lapses.add(new Lapse(
+                        id,
+                        "standby",
+                        "a standby took its place, and it does not follow that yet (run 'quorate standby rejoin')"));
             }
-            return texts;
+            return lapses;
         }
         if (standing.guard().equals(ShardGuard.IN_DOUBT)) {
-            texts.add(
-                    "this standby has lost its arbiter (run 'quorate standby arbiter set' at its primary, or 'remove' at both)");
+            lapses.add(
+                    new Lapse(
+                            id,
+                            "arbiter",
+                            "this standby has lost its arbiter (run 'quorate standby arbiter set' at its primary, or 'remove' at both)"));
         } else if (shard.shipping().fencing().problems() > 0) {
-            texts.add("its arbiter has a problem (run 'quorate standby arbiter status')");
+            lapses.add(new Lapse(id, "arbiter", "its arbiter has a problem (run 'quorate standby arbiter status')"));
         }
         shard.slots().stream()
                 .map(SlotStatus::slot)
                 .filter(slot -> !slot.target().isEmpty())
-                .forEach(slot -> problemOf(shard, slot)
-                        .ifPresent(why -> texts.add((ArchiveTarget.isOne(slot.target()) ? "archive '" : "standby '")
-                                + slot.name() + "' receives nothing: " + why)));
-        return texts;
+                .forEach(slot -> problemOf(shard, slot).ifPresent(why -> {
+                    String kind = ArchiveTarget.isOne(slot.target()) ? "archive" : "standby";
+                    lapses.add(new Lapse(id, kind, kind + " '" + slot.name() + "' receives nothing: " + why));
+                }));
+        return lapses;
     }
 
     private static Optional<String> problemOf(HostedShard shard, Slot slot) {

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import java.util.List;
 
 /** Converts the records of admin operations to JSON and back. Fields that a later build adds are ignored. */
 public final class RecordJson {
@@ -16,10 +15,6 @@ public final class RecordJson {
 
     public static ObjectNode encode(Record message) {
         return JSON.valueToTree(message);
-    }
-
-    static JsonNode encodeAll(List<? extends Record> messages) {
-        return JSON.valueToTree(messages);
     }
 
     public static <T extends Record> T decode(JsonNode json, Class<T> type) {

@@ -88,7 +88,7 @@ public final class SalvageOperations {
         operations.add(REPORT, json -> encode(store(decode(json, Report.class))), false);
         operations.add(LOCATE, json -> encode(locate(decode(json, Request.class))), false);
         operations.add(FORGET, json -> encode(forget(decode(json, Request.class))), true);
-        operations.addToStatus(SetAsideReplica.STATUS_FIELD, () -> RecordJson.encodeAll(known()));
+        operations.status().setAside = this::known;
     }
 
     /** Returns the error for an id that is not known. */

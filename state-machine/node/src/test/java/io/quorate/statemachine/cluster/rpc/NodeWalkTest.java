@@ -2,9 +2,10 @@ package io.quorate.statemachine.cluster.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class NodeWalkTest {
-    private final Map<String, CompletableFuture<JsonNode>> answers = new TreeMap<>();
+    private static final String PEER = "n.00000000deadbeef";
+    private final Map<String, CompletableFuture<NodeStatus>> answers = new TreeMap<>();
     private final List<String> asked = new ArrayList<>();
     private final NodeWalk walk = new NodeWalk(address -> {
         asked.add(address);
@@ -23,13 +25,25 @@ class NodeWalkTest {
     });
 
     private void answers(String address, String... neighbours) {
-        ObjectNode status = DescriptorJson.object().put("node", address);
-        ObjectNode shard = status.putArray("shards").addObject();
-        shard.putArray("peers");
+        ObjectNode status = DescriptorJson.object();
+        ObjectNode shard = status.putArray("shards")
+                .addObject()
+                .put("shard", "s")
+                .put("generation", 1)
+                .put("self", PEER);
         for (String neighbour : neighbours) {
-            shard.withArray("/peers").addObject().put("address", neighbour);
+            shard.withArray("/peers")
+                    .addObject()
+                    .put("id", PEER)
+                    .put("role", "VOTER")
+                    .put("address", neighbour);
         }
-        answers.put(address, CompletableFuture.completedFuture(status));
+        answersWith(address, status);
+    }
+
+    private void answersWith(String address, ObjectNode status) {
+        status.put("node", "n").put("peer", PEER).put("address", address);
+        answers.put(address, CompletableFuture.completedFuture(AdminJson.read(status, NodeStatus.class)));
     }
 
     private void isDown(String address) {
@@ -42,55 +56,55 @@ class NodeWalkTest {
 
     @Test
     void aNodeIsFoundByThoseThatOthersName() {
-        answers("a", "b");
-        answers("b", "a", "c");
-        answers("c");
-        assertThat(find(List.of("a"), "c")).hasValue("c");
-        assertThat(asked).containsExactly("a", "b", "c");
+        answers("a:1", "b:1");
+        answers("b:1", "a:1", "c:1");
+        answers("c:1");
+        assertThat(find(List.of("a:1"), "c:1")).hasValue("c:1");
+        assertThat(asked).containsExactly("a:1", "b:1", "c:1");
     }
 
     @Test
     void whoIsAskedForOneShardNamesOthersWhereToLook() {
         ObjectNode status = DescriptorJson.object();
-        status.putArray("others").add("a").add("b");
-        answers.put("a", CompletableFuture.completedFuture(status));
-        answers("b");
-        assertThat(find(List.of("a"), "b")).hasValue("b");
+        status.putArray("others").add("a:1").add("b:1");
+        answersWith("a:1", status);
+        answers("b:1");
+        assertThat(find(List.of("a:1"), "b:1")).hasValue("b:1");
     }
 
     @Test
     void aSeedThatIsDownDoesNotKeepOthersFromAnswering() {
-        isDown("a");
-        answers("b", "c");
-        answers("c");
-        assertThat(find(List.of("a", "b"), "c")).hasValue("c");
-        assertThat(walk.silent().get("a")).hasMessage("a is down");
+        isDown("a:1");
+        answers("b:1", "c:1");
+        answers("c:1");
+        assertThat(find(List.of("a:1", "b:1"), "c:1")).hasValue("c:1");
+        assertThat(walk.silent().get("a:1")).hasMessage("a:1 is down");
     }
 
     @Test
     void aSeedThatNeverAnswersDoesNotHoldUpWhatOthersKnow() {
-        answers.put("a", new CompletableFuture<>());
-        answers("b", "c");
-        answers("c");
-        assertThat(find(List.of("a", "b"), "c")).hasValue("c");
+        answers.put("a:1", new CompletableFuture<>());
+        answers("b:1", "c:1");
+        answers("c:1");
+        assertThat(find(List.of("a:1", "b:1"), "c:1")).hasValue("c:1");
     }
 
     @Test
     void nobodyIsAskedTwiceAndTheWalkEnds() {
-        answers("a", "b", "a");
-        answers("b", "a", "b");
-        assertThat(find(List.of("a", "b"), "z")).isEmpty();
-        assertThat(asked).containsExactly("a", "b");
-        assertThat(walk.statuses()).containsOnlyKeys("a", "b");
+        answers("a:1", "b:1", "a:1");
+        answers("b:1", "a:1", "b:1");
+        assertThat(find(List.of("a:1", "b:1"), "z:1")).isEmpty();
+        assertThat(asked).containsExactly("a:1", "b:1");
+        assertThat(walk.statuses()).containsOnlyKeys("a:1", "b:1");
     }
 
     @Test
     void aSecondQuestionGoesOnFromWhatIsKnown() {
-        answers("a");
-        answers("b");
-        assertThat(find(List.of("a"), "z")).isEmpty();
-        assertThat(find(List.of("b"), "a")).as("known").hasValue("a");
-        assertThat(find(List.of("b"), "b")).hasValue("b");
-        assertThat(asked).containsExactly("a", "b");
+        answers("a:1");
+        answers("b:1");
+        assertThat(find(List.of("a:1"), "z:1")).isEmpty();
+        assertThat(find(List.of("b:1"), "a:1")).as("known").hasValue("a:1");
+        assertThat(find(List.of("b:1"), "b:1")).hasValue("b:1");
+        assertThat(asked).containsExactly("a:1", "b:1");
     }
 }

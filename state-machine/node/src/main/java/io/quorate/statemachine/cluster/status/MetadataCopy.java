@@ -1,0 +1,24 @@
+package io.quorate.statemachine.cluster.status;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import java.util.List;
+import java.util.Optional;
+
+/** The lists in one replica of the metadata, and the stored failover policy, which only the failover module can read. */
+public record MetadataCopy(
+        long generation, long lsn, List<NodeRecord> nodes, List<ShardRecord> shards, Optional<JsonNode> policy) {
+    /** Orders copies by age. */
+    public record Revision(long generation, long lsn) {
+        public static final Revision NONE = new Revision(0, 0);
+
+        public boolean isAfter(Revision other) {
+            return generation == other.generation ? lsn > other.lsn : generation > other.generation;
+        }
+    }
+
+    public Revision revision() {
+        return new Revision(generation, lsn);
+    }
+}

@@ -1,0 +1,83 @@
+package io.quorate.statemachine.cluster.status;
+
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.VersionRange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a node reports about itself and its replicas.
+ *
+ * @param dismissed why the cluster has stopped it from serving
+ * @param problem why it cannot begin to serve
+ * @param run identifies this start of its process
+ * @param unopened why shards could not be opened, by their names
+ * @param others further addresses at which to look for a shard
+ * @param metadataGeneration of the metadata from which {@code lowestGenerations} come
+ * @param lowestGenerations that may serve, by shard
+ * @param stale describes its stale replicas and rival nodes
+ * @param setAside internal, like {@code metadata}
+ * @param accessProblem why its access file is not in force
+ */
+public record NodeStatus(
+        Optional<VersionRange> featureLevels,
+        Optional<String> dismissed,
+        Optional<String> problem,
+        NodeId node,
+        PeerId peer,
+        String address,
+        @OrEmpty String run,
+        @OrNull Optional<ClusterId> cluster,
+        List<ReplicaStatus> shards,
+        @IfSet Map<String, String> unopened,
+        @IfSet List<String> others,
+        Optional<Generation> metadataGeneration,
+        @IfSet Map<String, Generation> lowestGenerations,
+        @IfSet List<String> stale,
+        @IfSet List<Lapse> lapses,
+        @IfSet List<SetAsideReplica> setAside,
+        Optional<String> accessProblem,
+        Optional<Monitor> health,
+        Optional<MetadataCopy> metadata) {
+    /** An archive, standby or arbiter that does not protect its shard; {@code kind} is one of those three words. */
+    public record Lapse(ShardId shard, @OrEmpty String kind, String text) {}
+
+    /** The view of a node's health monitor. It lists only the replicas that have a problem of their own. */
+    public record Monitor(
+            NodeId observer,
+            boolean trustsTimers,
+            boolean reachesMajority,
+            List<Observation> nodes,
+            List<Observation> replicas) {}
+
+    /** A monitor's assessment of a node, or with {@code shard} of a replica. It names a {@code Health} and a {@code HealthCause}. */
+    public record Observation(
+            NodeId node,
+            PeerId peer,
+            String state,
+            String cause,
+            String reason,
+            long forMillis,
+            Optional<String> address,
+            Optional<Boolean> answers,
+            Optional<ShardId> shard) {}
+
+    /** Returns its replica of a shard. */
+    public Optional<ReplicaStatus> replica(ShardId shard) {
+        return shards.stream().filter(replica -> replica.shard().equals(shard)).findFirst();
+    }
+
+    /** Returns why it serves no shard, if that is so. */
+    public Optional<String> outOfService() {
+        return dismissed.or(() -> problem);
+    }
+}

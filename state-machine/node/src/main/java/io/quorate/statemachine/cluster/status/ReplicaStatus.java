@@ -1,0 +1,103 @@
+package io.quorate.statemachine.cluster.status;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
+import io.quorate.statemachine.cluster.protocol.AdminReplies;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.Generation;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a node reports about its replica of a shard.
+ *
+ * @param descriptor absent only in the brief form that the HTTP API asks for, like {@code versions}
+ * @param comparesMembers whether it can make a change of members conditional on the present ones
+ * @param stripes the redundancy of its tiered log
+ * @param standby absent on a gossip shard, like {@code copying}, {@code life} and {@code history}
+ * @param superseded whether its node does not let it serve
+ * @param slots only in a leader's brief form, like the counts of stripe parts
+ * @param address where it was found as the leader; otherwise empty
+ */
+public record ReplicaStatus(
+        ShardId shard,
+        @OrEmpty String application,
+        Generation generation,
+        @OrEmpty String consensus,
+        Optional<ShardDescriptor> descriptor,
+        PeerId self,
+        @OrNull Optional<PeerId> leader,
+        boolean leads,
+        long epoch,
+        long appliedLsn,
+        long appliedIndex,
+        long committedIndex,
+        long receivedBytes,
+        Optional<LogVersions> versions,
+        @OrNull Optional<String> problem,
+        List<Peer> peers,
+        @IfSet boolean comparesMembers,
+        Optional<String> stripes,
+        @IfSet boolean guarded,
+        Optional<Boolean> fenced,
+        Optional<Boolean> standby,
+        Optional<Boolean> copying,
+        Optional<Integer> life,
+        Optional<Bytes> history,
+        @OrNull Optional<Lsn> fork,
+        @IfSet boolean superseded,
+        @IfSet List<AdminReplies.SlotInfo> slots,
+        @IfSet long stripeParts,
+        @IfSet long missingStripeParts,
+        @IfSet String address) {
+    public ReplicaStatus {
+        consensus = consensus.isEmpty() ? Consensus.RAFT.engine() : consensus;
+        peers = List.copyOf(peers);
+        slots = List.copyOf(slots);
+    }
+
+    /** Returns a copy with the address at which it was found. */
+    public ReplicaStatus at(String found) {
+        return AdminJson.read(AdminJson.<ObjectNode>write(this).put("address", found), ReplicaStatus.class);
+    }
+
+    /** Returns its node. */
+    public NodeId node() {
+        return self.node();
+    }
+
+    /** Returns its role, if it is a member. */
+    public Optional<Role> role() {
+        return peers.stream()
+                .filter(peer -> peer.id().equals(self))
+                .map(Peer::role)
+                .findFirst();
+    }
+
+    /** Returns whether the shard is a standby. */
+    public boolean isStandby() {
+        return standby.orElse(false);
+    }
+
+    /** Returns whether it is a replica of a gossip shard. */
+    public boolean isMultiMaster() {
+        return consensus.equals(Consensus.GOSSIP.engine());
+    }
+
+    /** Returns whether it can say who the members are: a leader can, and so can any member of a gossip shard. */
+    public boolean knowsMembers() {
+        return leads || isMultiMaster() && role().isPresent();
+    }
+}

@@ -1,0 +1,201 @@
+package io.quorate.statemachine.node.ops;
+
+import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.authority.ClusterFacts;
+import io.quorate.statemachine.authority.Ruling;
+import io.quorate.statemachine.cluster.metadata.FailoverRecord;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminReplies;
+import io.quorate.statemachine.cluster.status.MetadataCopy;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.StatusRequest;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.identity.NodeIdentity;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.statemachine.stripe.StripeKeeper;
+import io.quorate.topology.Generation;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.log.Ordering;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.ShardGuard;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gathers a node's status. Thread-safe; calls block. */
+final class StatusOperation {
+    private static final Logger log = LoggerFactory.getLogger(StatusOperation.class);
+
+    // The parts of the node that know these set them when they start.
+    volatile Supplier<List<NodeStatus.Lapse>> lapses = List::of;
+    volatile Supplier<List<SetAsideReplica>> setAside = List::of;
+    private volatile Optional<Supplier<NodeStatus.Monitor>> monitor = Optional.empty();
+
+    private final LocalNode node;
+    private final OpenFailures unopened;
+    private final AccessControl access;
+
+    StatusOperation(LocalNode node, OpenFailures unopened, AccessControl access) {
+        this.node = node;
+        this.unopened = unopened;
+        this.access = access;
+    }
+
+    /** Adds the health monitor's view, and returns what removes it. */
+    Runnable include(Supplier<NodeStatus.Monitor> view) {
+        monitor = Optional.of(view);
+        return () -> monitor = Optional.empty();
+    }
+
+    NodeStatus answer(StatusRequest request) {
+        Optional<ShardHost> host = node.host();
+        Optional<ClusterFacts> facts = host.map(shards -> shards.authority().facts());
+        boolean all = request.shard().isEmpty();
+        List<ShardId> named = List.of(MetadataShard.ID, request.shard().orElse(MetadataShard.ID));
+        List<ReplicaStatus> replicas = host.map(ShardHost::all).orElse(List.of()).stream()
+                .filter(shard -> all || named.contains(shard.descriptor().shard()))
+                .map(shard -> replica(host.get(), shard, request.brief().isEmpty()))
+                .toList();
+        Map<String, String> failures = new TreeMap<>();
+        unopened.current().forEach((shard, why) -> failures.put(shard.value(), why));
+        Map<String, Generation> floors = new TreeMap<>();
+        for (ShardId shard : named) {
+            facts.filter(known -> known.of(shard).isPresent())
+                    .ifPresent(known ->
+                            floors.put(shard.value(), known.floorOf(shard).generation()));
+        }
+        NodeIdentity self = node.identity();
+        return new NodeStatus(
+                Optional.of(VersionSupport.FEATURE_LEVELS),
+                node.dismissal(),
+                node.startFailure(),
+                self.node(),
+                self.peer(),
+                node.address(),
+                node.run(),
+                self.cluster(),
+                replicas,
+                failures,
+                host.map(shards -> others(shards, named, all)).orElse(List.of()),
+                facts.map(ClusterFacts::era),
+                floors,
+                all && host.isPresent() ? host.get().authority().problems() : List.of(),
+                all ? lapses.get() : List.of(),
+                all ? setAside.get() : List.of(),
+                access.rejection(),
+                all ? monitor.map(Supplier::get) : Optional.empty(),
+                request.brief().flatMap(this::metadataAfter));
+    }
+
+    /** Names the members of the replicas that the reply leaves out, and of the named shards that this node does not serve. */
+    private static List<String> others(ShardHost host, List<ShardId> named, boolean all) {
+        Set<Peer> members = new HashSet<>();
+        if (!all) {
+            host.all().forEach(shard -> members.addAll(shard.descriptor().peers()));
+        }
+        Set<String> addresses = new TreeSet<>();
+        members.forEach(peer -> addresses.add(host.addresses().locate(peer).address()));
+        for (ShardId shard : named) {
+            if (!host.find(shard).map(host.authority()::rule).equals(Optional.of(Ruling.SERVE))) {
+                host.authority().membersOf(shard).peers().forEach(peer -> addresses.add(peer.address()));
+            }
+        }
+        return List.copyOf(addresses);
+    }
+
+    private static ReplicaStatus replica(ShardHost host, HostedShard shard, boolean full) {
+        ShardDescriptor descriptor = shard.descriptor();
+        LogStatus status = shard.status();
+        Optional<Standing> standing = shard.ordering() == Ordering.TOTAL
+                ? Optional.of(shard.shipping().standing())
+                : Optional.empty();
+        Optional<Standing> guarded = standing.filter(its -> its.guard().restriction() != ShardGuard.Restriction.NONE);
+        Optional<Standing> details = standing.filter(its -> full);
+        boolean briefLeader = !full && standing.isPresent() && status.leads();
+        int parts = briefLeader
+                ? shard.objects().published().stream()
+                        .mapToInt(object -> object.seats().size())
+                        .sum()
+                : 0;
+        return new ReplicaStatus(
+                descriptor.shard(),
+                descriptor.application(),
+                descriptor.generation(),
+                descriptor.consensus().engine(),
+                full
+                        ? Optional.of(descriptor.withPeers(host.addresses().locate(descriptor.peers())))
+                        : Optional.empty(),
+                status.self(),
+                status.leader(),
+                status.leads(),
+                status.epoch(),
+                status.applied().value(),
+                status.appliedIndex(),
+                status.committedIndex(),
+                status.receivedBytes(),
+                full ? Optional.of(status.versions()) : Optional.empty(),
+                status.health(),
+                full || status.leads() || status.leader().isEmpty() ? status.peers() : List.of(),
+                full,
+                full
+                        ? shard.objects()
+                                .tiering()
+                                .map(policy -> policy.form().redundancy().toString())
+                        : Optional.empty(),
+                full && guarded.isPresent(),
+                guarded.map(its -> !its.standby() && shard.shipping().fencing().isFenced()),
+                standing.map(Standing::standby),
+                details.map(Standing::copying),
+                details.map(its -> its.history().life()),
+                details.map(its -> its.history().encode()),
+                details.flatMap(Standing::fork),
+                host.authority().rule(shard) != Ruling.SERVE,
+                briefLeader
+                        ? List.of(
+                                AdminJson.read(SlotOperations.list(shard).get("slots"), AdminReplies.SlotInfo[].class))
+                        : List.of(),
+                parts,
+                parts > 0 ? StripeKeeper.missingParts(shard) : 0,
+                "");
+    }
+
+    private Optional<MetadataCopy> metadataAfter(MetadataCopy.Revision known) {
+        try {
+            return node.host()
+                    .flatMap(host -> host.find(MetadataShard.ID))
+                    .map(MetadataShard::local)
+                    .filter(local ->
+                            new MetadataCopy.Revision(local.generation().value(), local.appliedLsn()).isAfter(known))
+                    .map(local -> new MetadataCopy(
+                            local.generation().value(),
+                            local.appliedLsn(),
+                            local.list(NodeRecord.PREFIX).values().stream()
+                                    .map(NodeRecord::read)
+                                    .toList(),
+                            local.list(ShardRecord.PREFIX).values().stream()
+                                    .map(ShardRecord::read)
+                                    .toList(),
+                            local.get(FailoverRecord.KEY).map(state -> state.get(FailoverRecord.POLICY))));
+        } catch (AdminException e) {
+            log.debug("the status lacks the metadata: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+}
