@@ -10,6 +10,11 @@ die() {
     exit 2
 }
 
+# Prints the module of $tree that builds the runnable jar.
+module() {
+    if [ -f "$tree/bench/pom.xml" ]; then echo bench; else echo cli; fi
+}
+
 [ $# -eq 1 ] || die 'name a commit, or a directory with a build'
 root=$(CDPATH='' cd -P "$(dirname "$0")/../../../.." && pwd)
 
@@ -25,14 +30,15 @@ else
         mkdir -p "$tree"
         git -C "$root" archive "$1" | tar -x -C "$tree"
         # shellcheck disable=SC2086 # QUORATE_MVN may hold options
-        ${QUORATE_MVN:-mvn} -B -q -f "$tree/pom.xml" -pl cli -am -Dmaven.test.skip=true -Dspotless.check.skip=true package >&2
+        ${QUORATE_MVN:-mvn} -B -q -f "$tree/pom.xml" -pl "$(module)" -am -Dmaven.test.skip=true -Dspotless.check.skip=true package >&2
         touch "$tree/built"
     fi
 fi
 
-set -- "$tree"/cli/target/quorate-cli-*.jar
+prefix=$(module)/target/quorate-$(module)
+set -- "$tree/$prefix"-*.jar
 for jar; do
     case $jar in *-sources.jar | *-javadoc.jar) ;; *) set -- "$jar" ;; esac
 done
-[ -f "$1" ] || die "$tree has no cli/target/quorate-cli-*.jar: run 'mvn -DskipTests package' there"
+[ -f "$1" ] || die "$tree has no $prefix-*.jar: run 'mvn -DskipTests package' there"
 echo "$1"

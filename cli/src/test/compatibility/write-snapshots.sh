@@ -22,7 +22,7 @@ record() {
     [ ! -e "$here/$name/$1" ] || return 0
     for _ in $(seq "$2"); do
         "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$classes" \
-            io.quorate.cli.compatibility.WriteSnapshot "$work/$1" "${jar%/cli/target/*}/quorate" "$(mktemp -d "$work/run.XXXXXX")"
+            io.quorate.cli.compatibility.WriteSnapshot "$work/$1" "${jar%/*/target/*}/quorate" "$(mktemp -d "$work/run.XXXXXX")"
     done
     mkdir -p "$here/$name"
     mv "$work/$1" "$here/$name/"

@@ -35,10 +35,10 @@ final class ApiMarks {
 
     private ApiMarks() {}
 
-    /** Reads the main sources of all modules, which lie beside one another in a directory. */
+    /** Reads the main sources of all modules of a source tree. */
     static ApiMarks read(Path modules) {
         ApiMarks marks = new ApiMarks();
-        try (Stream<Path> children = Files.list(modules)) {
+        try (Stream<Path> children = Modules.of(modules)) {
             for (Path module : children.sorted().toList()) {
                 Path sources = module.resolve("src/main/java");
                 if (Files.isDirectory(sources)) {

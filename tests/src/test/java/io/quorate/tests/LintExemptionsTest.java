@@ -45,7 +45,7 @@ class LintExemptionsTest {
 
     private static List<String> sourceNames() throws IOException {
         List<String> names = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(ROOT)) {
+        try (Stream<Path> modules = Modules.of(ROOT)) {
             for (Path sources : modules.map(module -> module.resolve("src"))
                     .filter(Files::isDirectory)
                     .toList()) {

@@ -23,7 +23,7 @@ class TestNamesTest {
 
     @Test
     void everyClassWithTestsHasANameThatSurefireTakes() throws IOException {
-        try (Stream<Path> modules = Files.list(Path.of(".."))) {
+        try (Stream<Path> modules = Modules.of(Path.of(".."))) {
             List<Path> tests = modules.map(module -> module.resolve("src/test/java"))
                     .filter(Files::isDirectory)
                     .flatMap(TestNamesTest::withTests)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -13,9 +14,13 @@ import org.junit.jupiter.api.Test;
 class BomTest {
     @Test
     void itListsEveryModuleOutsideTheProfiles() throws IOException {
+        List<String> artifacts = new ArrayList<>();
+        for (String module : find("pom.xml", "(?m)^    <module>(.*?)<")) {
+            artifacts.addAll(find(module + "/pom.xml", "(?m)^  <artifactId>quorate-(.*?)<"));
+        }
         assertThat(find("bom/pom.xml", "<artifactId>quorate-(.*?)<"))
                 .isNotEmpty()
-                .containsExactlyInAnyOrderElementsOf(find("pom.xml", "(?m)^    <module>(.*?)<"));
+                .containsExactlyInAnyOrderElementsOf(artifacts);
     }
 
     @Test

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the real script in a copy of the source tree's outline, under a path with spaces. In place of Maven it finds a script
@@ -134,6 +136,17 @@ class LauncherTest {
         assertThat(launch("--version").err()).contains("the sources have changed");
         assertThat(root.resolve("target/dist/1")).doesNotExist();
         assertThat(root.resolve("target/dist/2")).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"state-machine/client/src/main/B.java", "state-machine/raft/pom.xml"})
+    void aChangeInANestedModuleIsBuilt(String file) throws Exception {
+        launch("--version");
+        Path source = root.resolve(file);
+        Files.createDirectories(source.getParent());
+        Files.setLastModifiedTime(
+                Files.createFile(source), FileTime.from(Instant.now().plusSeconds(60)));
+        assertThat(launch("--version").err()).contains("the sources have changed");
     }
 
     @Test

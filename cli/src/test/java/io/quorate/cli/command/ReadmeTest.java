@@ -94,19 +94,20 @@ class ReadmeTest {
 
     @Test
     void theCoordinatesAreThoseOfThePoms() throws Exception {
-        assertCoordinates(README.blocks("## Embed a shard", "xml").get(0), "state-machine");
+        assertCoordinates(README.blocks("## Embed a shard", "xml").get(0), "state-machine/node", "state-machine");
         assertCoordinates(
                 ManualPage.of("docs/embedding.md")
                         .blocks("## Test your apply function", "xml")
                         .get(0),
+                "tests",
                 "tests");
     }
 
-    private static void assertCoordinates(String coordinates, String module) throws IOException {
+    private static void assertCoordinates(String coordinates, String module, String name) throws IOException {
         String pom = Files.readString(Path.of("..", module, "pom.xml"));
         Matcher version = Pattern.compile("<version>(.*?)</version>").matcher(pom);
         assertThat(version.find()).isTrue();
-        String artifact = "<artifactId>quorate-" + module + "</artifactId>";
+        String artifact = "<artifactId>quorate-" + name + "</artifactId>";
         assertThat(coordinates)
                 .contains("<groupId>io.quorate</groupId>", artifact)
                 .contains("<version>" + version.group(1) + "</version>");

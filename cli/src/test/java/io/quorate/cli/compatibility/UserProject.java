@@ -18,8 +18,18 @@ import java.util.stream.Stream;
  */
 final class UserProject {
     private static final Path ROOT = Path.of("..");
-    private static final List<String> MODULES =
-            List.of("topology", "wal", "paxos", "gossip", "archive-s3", "state-machine", "failover", "server");
+    private static final List<String> MODULES = List.of(
+            "topology",
+            "wal",
+            "paxos",
+            "gossip",
+            "archive-s3",
+            "state-machine/client",
+            "state-machine/shard",
+            "state-machine/raft",
+            "state-machine/node",
+            "failover",
+            "server");
 
     private final Path directory;
     private final Path repository;
@@ -31,8 +41,9 @@ final class UserProject {
         Files.copy(UserProgram.SOURCES.resolve("user-pom.xml"), directory.resolve("pom.xml"));
         Files.copy(ROOT.resolve("pom.xml"), artifact("quorate", "pom"));
         for (String module : MODULES) {
-            Files.copy(ROOT.resolve(module).resolve("pom.xml"), artifact("quorate-" + module, "pom"));
-            String jar = artifact("quorate-" + module, "jar").toString();
+            String name = "quorate-" + Path.of(module.replace("/node", "")).getFileName();
+            Files.copy(ROOT.resolve(module).resolve("pom.xml"), artifact(name, "pom"));
+            String jar = artifact(name, "jar").toString();
             String classes = ROOT.resolve(module).resolve("target/classes").toString();
             assertThat(ToolProvider.findFirst("jar")
                             .orElseThrow()

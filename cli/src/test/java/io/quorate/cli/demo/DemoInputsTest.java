@@ -79,7 +79,7 @@ class DemoInputsTest {
                 "docs/ARCHITECTURE.md",
                 "topology/src/main/java/io/quorate/topology/Peer.java",
                 "wal/src/main/java/io/quorate/wal/log/Bytes.java",
-                "state-machine/src/main/java/io/quorate/statemachine/app/Application.java",
+                "state-machine/client/src/main/java/io/quorate/statemachine/app/Application.java",
                 "cli/src/test/java/io/quorate/cli/demo/DemoInputsTest.java",
                 "tests/src/main/java/io/quorate/tests/kit/ApplicationCheck.java")) {
             assertThat(stream.contains(Files.readString(root.resolve(file))))

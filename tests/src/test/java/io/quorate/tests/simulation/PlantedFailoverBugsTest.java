@@ -14,13 +14,13 @@ class PlantedFailoverBugsTest {
     private static final PatchedTestRun HEALTH =
             new PatchedTestRun("failover", "io.quorate.failover.detector.NodeDetectionTest");
     private static final PatchedTestRun ADDRESSES =
-            new PatchedTestRun("state-machine", "io.quorate.statemachine.shard.address.AddressExchangeTest");
+            new PatchedTestRun("state-machine/shard", "io.quorate.statemachine.shard.address.AddressExchangeTest");
     private static final PatchedTestRun RECOVERY =
             new PatchedTestRun("tests", "io.quorate.tests.node.SoleSurvivorTest");
 
     private static final PatchedTestRun SLEEPER = new PatchedTestRun("tests", "io.quorate.tests.node.SleepingNodeTest");
     private static final PatchedTestRun FACTS =
-            new PatchedTestRun("state-machine", "io.quorate.statemachine.shard.address.FactExchangeTest");
+            new PatchedTestRun("state-machine/shard", "io.quorate.statemachine.shard.address.FactExchangeTest");
 
     @TempDir
     private Path directory;
@@ -48,22 +48,27 @@ class PlantedFailoverBugsTest {
 
     @Test
     void anImageThatStartsBesideItsOriginalIsCaught() throws Exception {
-        Patch bug = inNode("shard.address.AddressExchange", "table.own().peer().equals(self)", "false");
+        Patch bug =
+                inStateMachine("shard", "shard.address.AddressExchange", "table.own().peer().equals(self)", "false");
         assertThat(ADDRESSES.failureOf("anImageThatReachesItsOriginalIsRefusedAndStoresNoMove", bug, directory))
                 .contains("No value present");
     }
 
     @Test
     void aLateClaimThatUndoesAMoveIsCaught() throws Exception {
-        Patch bug = inNode(
-                "shard.address.AddressBook", "claim.version() > known.version()", "claim.version() != known.version()");
+        Patch bug = inStateMachine(
+                "shard",
+                "shard.address.AddressBook",
+                "claim.version() > known.version()",
+                "claim.version() != known.version()");
         assertThat(ADDRESSES.failureOf("aNodeReturnsToItsFirstAddress", bug, directory))
                 .contains("a late rumour");
     }
 
     @Test
     void aLostNodeThatIgnoresTheFactsIsCaught() throws Exception {
-        Patch bug = inNode("shard.lifecycle.SoleProcess", "authority.facts().lost().contains(config.self())", "false");
+        Patch bug = inStateMachine(
+                "shard", "shard.lifecycle.SoleProcess", "authority.facts().lost().contains(config.self())", "false");
 
         assertThat(SLEEPER.failureOf("shardsServeWithoutTheMetadataUntilTheirNodeIsDeclaredLost", bug, directory))
                 .contains("the start of a lost node");
@@ -71,7 +76,7 @@ class PlantedFailoverBugsTest {
 
     @Test
     void aReplicaThatIgnoresItsSuccessorIsCaught() throws Exception {
-        Patch bug = inNode("authority.Ruling", "2 * former > replica.voters().size()", "false");
+        Patch bug = inStateMachine("client", "authority.Ruling", "2 * former > replica.voters().size()", "false");
 
         assertThat(SLEEPER.failureOf("anImageServesNeitherMovedNorRecreatedShards", bug, directory))
                 .contains("writes through the old seed");
@@ -79,7 +84,7 @@ class PlantedFailoverBugsTest {
 
     @Test
     void aNodeThatIgnoresItsOwnPauseIsCaught() throws Exception {
-        Patch bug = inNode("shard.address.FactExchange", "survey(contacts);", "");
+        Patch bug = inStateMachine("shard", "shard.address.FactExchange", "survey(contacts);", "");
 
         assertThat(FACTS.failureOf("aNodeAsksTheOthersBeforeItServesAndAgainAfterAPause", bug, directory))
                 .contains("after the pause");
@@ -87,14 +92,15 @@ class PlantedFailoverBugsTest {
 
     @Test
     void aLostNodeThatForgetsItsFenceIsCaught() throws Exception {
-        Patch bug = inNode("shard.lifecycle.SoleProcess", "rememberIfLost(refused.get());", "");
+        Patch bug = inStateMachine("shard", "shard.lifecycle.SoleProcess", "rememberIfLost(refused.get());", "");
         assertThat(RECOVERY.failureOf("aLostNodeCannotStartAgainEvenWithoutTheSurvivor", bug, directory))
                 .contains("the start alone");
     }
 
     @Test
     void anOvertakenRecoveryThatContinuesIsCaught() throws Exception {
-        Patch bug = inNode("node.ops.RecoveryOperations", "!next.shard().equals(MetadataShard.ID)", "false");
+        Patch bug = inStateMachine(
+                "node", "node.ops.RecoveryOperations", "!next.shard().equals(MetadataShard.ID)", "false");
         assertThat(RECOVERY.failureOf("aRunThatWasOvertakenIsRefused", bug, directory))
                 .contains("the overtaken run");
     }
@@ -103,7 +109,7 @@ class PlantedFailoverBugsTest {
         return Patch.ofMain("failover", "io.quorate.failover." + className, before, after);
     }
 
-    private static Patch inNode(String className, String before, String after) {
-        return Patch.ofMain("state-machine", "io.quorate.statemachine." + className, before, after);
+    private static Patch inStateMachine(String module, String className, String before, String after) {
+        return Patch.ofMain("state-machine/" + module, "io.quorate.statemachine." + className, before, after);
     }
 }

@@ -40,8 +40,8 @@ class ArbiterSimulationTest {
                 core("ArbiterRecord", "vote == Vote.OPEN ? with(Vote.RELEASED) : this", "with(Vote.RELEASED)")),
         A_PROMOTION_SKIPS_THE_WAIT(
                 core("GuardStage", "REVOKING(Restriction.NO_PROMOTION", "REVOKING(Restriction.NONE")),
-        NO_CHECK_AT_THE_ACKNOWLEDGEMENT(
-                Patch.ofMain("state-machine", LeaseGate.class.getName(), "return isFenced() &&", "return false &&")),
+        NO_CHECK_AT_THE_ACKNOWLEDGEMENT(Patch.ofMain(
+                "state-machine/shard", LeaseGate.class.getName(), "return isFenced() &&", "return false &&")),
         DIRECT_HEARTBEATS_ARE_IGNORED(
                 core("TakeoverCore", "direct = beat; restartSilence(now);", ""), Guarantee.PRIMARY_KEEPS_SERVING),
         THE_ARBITERS_HEARTBEATS_ARE_IGNORED(

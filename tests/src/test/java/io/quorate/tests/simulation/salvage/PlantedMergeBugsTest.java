@@ -23,7 +23,8 @@ class PlantedMergeBugsTest {
     @Test
     void aMergeWithoutLogMatchingIsCaught() throws Exception {
         assertCaught(
-                Patch.ofMain("state-machine", RaftLogMerge.class.getName(), "if (continues(log, last))", "if (true)"),
+                Patch.ofMain(
+                        "state-machine/raft", RaftLogMerge.class.getName(), "if (continues(log, last))", "if (true)"),
                 "the Raft log");
     }
 

@@ -57,7 +57,8 @@ class CommittedLogPowerLossTest {
                 live(seed, step, makesDurable, true);
             } catch (IOException | RuntimeException | AssertionError e) {
                 throw new AssertionError(
-                        "seed " + seed + ", stopped at step " + step + "; again by: mvn -pl state-machine -am test"
+                        "seed " + seed + ", stopped at step " + step
+                                + "; again by: mvn -pl state-machine/shard -am test"
                                 + " -Dtest=CommittedLogPowerLossTest -Dsurefire.failIfNoSpecifiedTests=false -Dquorate.seed="
                                 + seed,
                         e);
