@@ -26,6 +26,24 @@ tests:
           - {labels: '{alertname="QuorateNodeDown", cluster="west", instance="w1"}', value: 1}
           - {labels: '{alertname="QuorateClusterDown", cluster="west"}', value: 1}
 
+  - name: findings that last are reported, unless only a node that is cut off has them
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'quorate_findings{instance="n1", code="access_file_rejected", severity="warning"}', values: 1x9}
+      - {series: 'quorate_findings{instance="n1", code="node_suspect", severity="notice"}', values: 1x9}
+      - {series: 'quorate_findings{instance="n1", code="shard_down", severity="critical"}', values: 0x4 1x5}
+      - {series: 'quorate_findings{instance="n2", code="shard_down", severity="critical"}', values: 1x9}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="QuorateCriticalFinding", code="shard_down"}', value: 1}
+          - {labels: '{alertname="QuorateWarningFinding", code="access_file_rejected"}', value: 1}
+
   - name: a job without targets is reported
     interval: 1m
     input_series: []

@@ -1,6 +1,25 @@
 # Alert rules for Quorate. They work at both metrics levels. See docs/MONITORING.md.
 # After a change, run: promtool test rules alerts.test.yml
 groups:
+  # Each rule takes the minimum, so that a node that is cut off does not overrule the metadata leader.
+  - name: quorate-findings
+    rules:
+      - alert: QuorateCriticalFinding
+        expr: min by (cluster, code) (quorate_findings{severity="critical"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The cluster has {{ $value }} finding(s) of the kind {{ $labels.code }}."
+          description: "Run `quorate status`, which lists each finding and its next step."
+
+      - alert: QuorateWarningFinding
+        expr: min by (cluster, code) (quorate_findings{severity="warning"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster has {{ $value }} finding(s) of the kind {{ $labels.code }}."
+          description: "Run `quorate status`, which lists each finding and its next step."
+
   - name: quorate-nodes
     rules:
       - alert: QuorateNodeDown

@@ -122,7 +122,7 @@ public final class QuorateServer implements AutoCloseable {
         ListenAddress address = settings.http.orElseThrow();
         WalEndpoint standbys = new WalEndpoint(
                 settings.node.shipping().http().map(HttpShipping::seal), () -> node.flatMap(QuorateNode::standbys));
-        MetricsPage page = new MetricsPage(metrics, health, settings.metricsLevel);
+        MetricsPage page = new MetricsPage(metrics, health, settings.metricsLevel, api::findings);
         List<HttpRoute> routes = new ArrayList<>(NodeRoutes.of(health, page, standbys));
         routes.addAll(api.routes());
         AccessControl whileStarting = new AccessControl(name, settings.node.access());

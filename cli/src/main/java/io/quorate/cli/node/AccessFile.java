@@ -129,8 +129,13 @@ final class AccessFile {
                 control.update(parse(file, text, tls));
                 applied = Optional.of(text);
             }
+            if (applied.equals(Optional.of(text))) {
+                control.reportRejection(Optional.empty());
+            }
             lastWarning = "";
-        } catch (ConfigException e) {
+        } catch (ConfigException | TlsFileException e) {
+            // The message may quote the file, which readers of the status must not see.
+            control.reportRejection(Optional.of("its access file was rejected, so the previous policy stays in force"));
             if (!lastWarning.equals(e.getMessage())) {
                 lastWarning = e.getMessage();
                 log.warn("{}; the previous access policy stays in force", lastWarning);

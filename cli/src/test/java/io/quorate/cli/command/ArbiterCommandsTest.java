@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.statemachine.cluster.admin.ShardCondition;
+import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.ShardId;

@@ -69,8 +69,10 @@ class AccessFileTest {
             write(text);
             watched.poll();
             assertThat(control.policy()).contains(first);
+            assertThat(control.rejection()).as(text).isPresent();
         }
         watched.poll();
+        assertThat(control.rejection()).isEmpty();
         assertThat(control.policy())
                 .contains(AccessPolicy.builder()
                         .certificate("a", AccessRole.WRITER)

@@ -10,6 +10,8 @@ import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
+import io.quorate.statemachine.cluster.verdict.Finding;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -22,12 +24,6 @@ import java.util.Set;
 /** The bodies of responses. {@code openapi.json} documents the fields; an optional one is null here, and absent in JSON. */
 final class ApiViews {
     private ApiViews() {}
-
-    enum Availability {
-        HEALTHY,
-        DEGRADED,
-        DOWN
-    }
 
     enum RebuildKind {
         CHECKPOINT,
@@ -85,12 +81,13 @@ final class ApiViews {
     }
 
     record HealthView(
-            Availability state,
+            ClusterStatus.State state,
             long nodesUp,
             int nodesKnown,
             long shardsHealthy,
             int shardsKnown,
-            List<String> problems) {}
+            List<String> problems,
+            List<Finding.Json> findings) {}
 
     record CallerView(String name, AccessRole role, boolean mayOperate, String reason) {}
 
@@ -109,7 +106,7 @@ final class ApiViews {
             String engine,
             String application,
             ShardRecord.State lifecycle,
-            Availability state,
+            ClusterStatus.State state,
             boolean standby,
             String leader,
             long epoch,

@@ -1,10 +1,12 @@
 package io.quorate.server.api;
 
 import io.quorate.server.http.HttpCall;
+import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.server.http.Lane;
 import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.cluster.verdict.Finding;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
@@ -16,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 
 /** The route table of the cluster API. It is a module of the node: while the node does not serve, its routes answer 503. Thread-safe. */
 public final class ClusterApi implements NodeModule {
@@ -89,6 +92,15 @@ public final class ClusterApi implements NodeModule {
                 throw ApiErrors.of(e.reason(), e.getMessage());
             }
         });
+    }
+
+    /** Returns the cluster's findings, if this node is one that exports them as metrics. */
+    public Optional<List<Finding>> findings() {
+        try {
+            return gateway().findings();
+        } catch (HttpProblem | RejectedExecutionException notServing) {
+            return Optional.empty();
+        }
     }
 
     private static HttpReply document() throws IOException {

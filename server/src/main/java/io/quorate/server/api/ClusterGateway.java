@@ -6,6 +6,7 @@ import io.quorate.server.http.HttpProblem;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.cluster.verdict.Finding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -56,6 +57,15 @@ final class ClusterGateway implements AutoCloseable {
 
     TopologyView topology() {
         return survey.current();
+    }
+
+    /** Only the metadata's leader surveys the cluster for its metrics, or while there is none each replica of the metadata. */
+    Optional<List<Finding>> findings() {
+        return node.shards()
+                .find(ShardId.METADATA)
+                .map(HostedShard::status)
+                .filter(metadata -> metadata.leads() || metadata.leader().isEmpty())
+                .flatMap(metadata -> survey.findings());
     }
 
     /** Returns a topology that is not shared with earlier requests, as the basis of a change. */

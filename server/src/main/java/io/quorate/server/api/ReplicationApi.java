@@ -3,7 +3,6 @@ package io.quorate.server.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.ArbiterAdmin;
 import io.quorate.failover.detector.Health;
-import io.quorate.server.api.ApiViews.Availability;
 import io.quorate.server.api.ApiViews.CallerView;
 import io.quorate.server.api.ApiViews.HealthView;
 import io.quorate.server.api.ApiViews.LeadershipView;
@@ -18,6 +17,7 @@ import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.NodeId;
@@ -51,7 +51,7 @@ final class ReplicationApi {
 
     static HttpReply health(ClusterGateway cluster, HttpCall call) {
         HealthView health = cluster.topology().health();
-        return ApiJson.reply(health.state() == Availability.DOWN ? 503 : 200, health);
+        return ApiJson.reply(health.state() == ClusterStatus.State.DOWN ? 503 : 200, health);
     }
 
     static HttpReply transfer(ClusterGateway cluster, HttpCall call) {

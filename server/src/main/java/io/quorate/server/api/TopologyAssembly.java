@@ -1,11 +1,9 @@
 package io.quorate.server.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.detector.Health;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
-import io.quorate.server.api.ApiViews.Availability;
 import io.quorate.server.api.ApiViews.DecisionView;
 import io.quorate.server.api.ApiViews.HealthView;
 import io.quorate.server.api.ApiViews.MemberHealthView;
@@ -18,54 +16,55 @@ import io.quorate.server.api.ApiViews.RebuildView;
 import io.quorate.server.api.ApiViews.ShardView;
 import io.quorate.server.api.ApiViews.StandbyView;
 import io.quorate.server.api.ApiViews.TopologyView;
-import io.quorate.server.api.NodeReports.Verdict;
-import io.quorate.statemachine.cluster.admin.ShardCondition;
-import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.statemachine.cluster.protocol.AdminReplies;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
+import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
+import io.quorate.statemachine.cluster.verdict.Finding;
+import io.quorate.statemachine.cluster.verdict.Finding.Code;
+import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.topology.ClusterId;
-import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
-import io.quorate.topology.Role;
-import io.quorate.wal.log.LogStatus;
+import io.quorate.topology.ShardDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
-/** Turns the reports of one survey into a topology. It judges shards by the rules of {@code quorate status}. Pure, and used once. */
+/** Presents a {@link ClusterStatus} as the API's topology. Pure, and used once. */
 final class TopologyAssembly {
     private static final int MAX_PROBLEMS = 20;
 
-    private final NodeReports reports;
+    private final ClusterStatus status;
+    private final Optional<FailoverPolicy> policy;
     private final Map<String, NodeView> nodes = new TreeMap<>();
+    private final Map<String, ShardView> shards = new TreeMap<>();
     private final List<StandbyView> standbys = new ArrayList<>();
     private final List<RebuildView> rebuilds = new ArrayList<>();
 
-    TopologyAssembly(NodeReports reports) {
-        this.reports = reports;
+    TopologyAssembly(ClusterStatus status, Optional<FailoverPolicy> policy) {
+        this.status = status;
+        this.policy = policy;
     }
 
-    TopologyView assemble(ClusterId cluster, Optional<FailoverStatus> status, List<FailoverDecision> history) {
-        Optional<FailoverPolicy> policy = reports.policy().or(() -> status.map(FailoverStatus::policy));
-        reports.addresses()
-                .forEach(
-                        (name, address) -> nodes.put(name, node(name, address, policy.orElse(FailoverPolicy.DEFAULT))));
-        List<ShardView> shards = reports.shards().stream().map(this::shard).toList();
-        PlanView plan = status.map(known -> PlanView.of(known.plan())).orElse(new PlanView(List.of(), List.of()));
-        String planner = status.map(known -> known.planner().value()).orElse(null);
+    TopologyView assemble(
+            ClusterId cluster, NodeId self, Optional<FailoverStatus> failover, List<FailoverDecision> history) {
+        status.nodes().forEach(node -> nodes.put(node.name(), node(node)));
+        status.shards().forEach(shard -> shards.put(shard.name(), shard(shard)));
+        PlanView plan = failover.map(known -> PlanView.of(known.plan())).orElse(new PlanView(List.of(), List.of()));
+        String planner = failover.map(known -> known.planner().value()).orElse(null);
         return new TopologyView(
                 cluster.toString(),
-                reports.self().value(),
-                reports.metadataLeader()
-                        .map(leader -> leader.path("node").asText())
-                        .orElse(null),
-                health(shards),
+                self.value(),
+                status.metadataLeader().map(leader -> leader.node().value()).orElse(null),
+                health(),
                 List.copyOf(nodes.values()),
-                shards,
+                List.copyOf(shards.values()),
                 standbys,
                 rebuilds,
                 policy.map(known -> new PlannerView(PolicyView.of(known), planner, plan.actions(), plan.holds()))
@@ -74,156 +73,138 @@ final class TopologyAssembly {
                 null);
     }
 
-    private NodeView node(String name, String address, FailoverPolicy policy) {
-        boolean reachable = reports.serving().contains(name);
-        Verdict verdict = reachable
-                ? reports.finding(name).orElse(Verdict.HEALTHY)
-                : new Verdict(Health.FAILED, reports.failureAt(address));
-        NodeId id = new NodeId(name);
+    private NodeView node(ClusterStatus.Node node) {
+        PolicyView marks = PolicyView.of(policy.orElse(FailoverPolicy.DEFAULT));
         return new NodeView(
-                name,
-                address,
-                reports.zone(name).orElse(null),
-                reachable,
-                verdict.health(),
-                verdict.reason(),
-                policy.maintenance().contains(id),
-                policy.spares().contains(id));
+                node.name(),
+                node.address(),
+                node.zone().isEmpty() ? null : node.zone(),
+                node.failure().isEmpty(),
+                healthOf(node.suspicion(), node.failure().isEmpty() ? Health.HEALTHY : Health.FAILED),
+                node.suspicion().map(Observation::reason).or(node::failure).orElse(null),
+                marks.maintenance().contains(node.name()),
+                marks.spares().contains(node.name()));
     }
 
-    private ShardView shard(String name) {
-        JsonNode record = reports.shardRecord(name);
-        JsonNode listed = record.path("descriptor").path("peers");
-        List<JsonNode> replicas = reports.replicas(name);
-        Optional<JsonNode> leader = reports.leader(name);
-        leader.ifPresent(status -> addLeaderWork(name, status));
-        List<MemberHealthView> members = new ArrayList<>();
-        ShardCondition.members(replicas, listed).forEach(peer -> members.add(member(name, peer, replicas)));
-        members.sort(Comparator.comparing(MemberHealthView::node));
+    private static Health healthOf(Optional<Observation> suspicion, Health otherwise) {
+        return suspicion.map(seen -> Health.valueOf(seen.state())).orElse(otherwise);
+    }
 
-        ShardCondition condition = ShardCondition.of(name, replicas, listed, reports.serving());
-        boolean whole = condition.whole() && members.stream().allMatch(member -> member.health() == Health.HEALTHY);
-        Availability serving = whole ? Availability.HEALTHY : Availability.DEGRADED;
-        Stream<String> ofMembers = members.stream()
+    private ShardView shard(ShardCondition shard) {
+        shard.leader().ifPresent(leader -> addLeaderWork(shard.name(), leader));
+        List<MemberHealthView> members = shard.members().stream()
+                .map(member -> member(shard, member))
+                .sorted(Comparator.comparing(MemberHealthView::node))
+                .toList();
+        List<String> problems = new ArrayList<>(shard.stoppedBy().stream().toList());
+        members.stream()
                 .filter(member -> member.health() != Health.HEALTHY)
-                .map(member -> member.node() + ": " + member.reason());
-        JsonNode facts = leader.or(() -> replicas.stream().findFirst()).orElse(record.path("descriptor"));
+                .forEach(member -> problems.add(member.node() + ": " + member.reason()));
+        ClusterStatus.State serving = problems.isEmpty() ? ClusterStatus.State.HEALTHY : ClusterStatus.State.DEGRADED;
+        Optional<ReplicaStatus> replica =
+                shard.leader().or(() -> shard.replicas().stream().findFirst());
+        Supplier<ShardDescriptor> listed = () -> shard.listed().orElseThrow().descriptor();
         return new ShardView(
-                name,
-                facts.path("consensus").asText(Consensus.RAFT.engine()),
-                facts.path("application").asText(),
-                ShardRecord.State.valueOf(record.path("state").asText(ShardRecord.State.ACTIVE.name())),
-                condition.serves() ? serving : Availability.DOWN,
-                facts.path("standby").asBoolean(),
-                leader.map(NodeReports::nodeOf).orElse(null),
-                highest(replicas, "epoch"),
-                highest(replicas, "appliedLsn"),
-                Stream.concat(condition.stoppedBy().stream(), ofMembers).toList(),
+                shard.name(),
+                replica.isPresent()
+                        ? replica.get().consensus()
+                        : listed.get().consensus().engine(),
+                replica.isPresent() ? replica.get().application() : listed.get().application(),
+                shard.lifecycle(),
+                shard.stoppedBy().isEmpty() ? serving : ClusterStatus.State.DOWN,
+                replica.isPresent() ? replica.get().isStandby() : listed.get().standby(),
+                shard.leader().map(leader -> leader.node().value()).orElse(null),
+                highest(shard, ReplicaStatus::epoch),
+                highest(shard, ReplicaStatus::appliedLsn),
+                problems,
                 members);
     }
 
-    private MemberHealthView member(String shard, JsonNode peer, List<JsonNode> replicas) {
-        String node = ShardCondition.nodeOf(peer.path("id").asText());
-        Role role = Role.valueOf(peer.path("role").asText());
-        Optional<JsonNode> found = replicas.stream()
-                .filter(replica -> replica.path("self").equals(peer.path("id")))
-                .findFirst();
-        if (found.isEmpty()) {
-            String reason = reports.serving().contains(node)
-                    ? "the node does not have the replica"
-                    : "the node does not answer";
-            return new MemberHealthView(node, role, Health.FAILED, reason, null);
+    private MemberHealthView member(ShardCondition shard, ShardCondition.Member member) {
+        String node = member.node();
+        if (member.replica().isEmpty()) {
+            String reason = member.nodeAnswers() ? "the node does not have the replica" : "the node does not answer";
+            return new MemberHealthView(node, member.peer().role(), Health.FAILED, reason, null);
         }
-        JsonNode replica = found.get();
-        long applied = Math.max(0, replica.path("appliedIndex").asLong());
+        ReplicaStatus replica = member.replica().get();
+        long applied = Math.max(0, replica.appliedIndex());
         // A replica that is cut off does not know how much it lacks. Only gossip replicas have no common index.
-        long committed = highest(ClusterCalls.isMultiMaster(replica) ? List.of(replica) : replicas, "committedIndex");
-        if (replica.path("receivedBytes").asLong() > 0) {
-            rebuilds.add(new RebuildView(
-                    shard,
-                    node,
-                    RebuildKind.CHECKPOINT,
-                    replica.path("receivedBytes").asLong(),
-                    null));
-        } else if (replica.path("committedIndex").asLong() - applied > LogStatus.MAX_LAG_ENTRIES) {
-            rebuilds.add(new RebuildView(shard, node, RebuildKind.LOG, applied, committed));
+        long committed =
+                replica.isMultiMaster() ? replica.committedIndex() : highest(shard, ReplicaStatus::committedIndex);
+        if (replica.receivedBytes() > 0) {
+            rebuilds.add(new RebuildView(shard.name(), node, RebuildKind.CHECKPOINT, replica.receivedBytes(), null));
+        } else if (ShardCondition.isBehind(replica)) {
+            rebuilds.add(new RebuildView(shard.name(), node, RebuildKind.LOG, applied, committed));
         }
-        Verdict verdict = reports.finding(shard, node)
-                .or(() -> reports.finding(node))
-                .or(() -> ShardCondition.complaint(replica).map(reason -> new Verdict(Health.DEGRADED, reason)))
-                .orElse(Verdict.HEALTHY);
-        return new MemberHealthView(node, role, verdict.health(), verdict.reason(), Math.max(0, committed - applied));
+        Optional<String> reason =
+                member.suspicion().map(Observation::reason).or(() -> ShardCondition.complaint(replica));
+        Health health = healthOf(member.suspicion(), reason.isEmpty() ? Health.HEALTHY : Health.DEGRADED);
+        return new MemberHealthView(
+                node, member.peer().role(), health, reason.orElse(null), Math.max(0, committed - applied));
     }
 
-    private void addLeaderWork(String shard, JsonNode leader) {
-        for (JsonNode slot : leader.path("slots")) {
-            if (slot.has("target")) {
-                JsonNode progress = slot.has("standby") ? slot.get("standby") : slot;
+    private void addLeaderWork(String shard, ReplicaStatus leader) {
+        for (AdminReplies.SlotInfo slot : leader.slots()) {
+            if (!slot.target().isEmpty()) {
                 standbys.add(new StandbyView(
                         shard,
-                        slot.path("name").asText(),
-                        slot.path("target").asText(),
-                        slot.path("condition").asText(),
-                        slot.path("awaited").asBoolean(),
-                        progress.path("lagEntries").asLong(),
-                        progress.hasNonNull("lagMillis")
-                                ? progress.get("lagMillis").asLong()
-                                : null,
-                        progress.path("problem").textValue()));
+                        slot.name(),
+                        slot.target(),
+                        slot.condition(),
+                        slot.awaited().orElse(false),
+                        slot.standby().map(StandbyProgress::lagEntries).orElse(slot.lagEntries()),
+                        slot.standby().flatMap(StandbyProgress::lagMillis).orElse(null),
+                        slot.standby().flatMap(StandbyProgress::problem).orElse(null)));
             }
         }
-        long missing = leader.path("missingStripeParts").asLong();
-        if (missing > 0) {
-            long parts = leader.path("stripeParts").asLong();
-            rebuilds.add(new RebuildView(shard, null, RebuildKind.STRIPES, Math.max(0, parts - missing), parts));
+        if (leader.missingStripeParts() > 0) {
+            long done = Math.max(0, leader.stripeParts() - leader.missingStripeParts());
+            rebuilds.add(new RebuildView(shard, null, RebuildKind.STRIPES, done, leader.stripeParts()));
         }
     }
 
-    private static long highest(List<JsonNode> replicas, String field) {
-        return replicas.stream()
-                .mapToLong(replica -> replica.path(field).asLong())
-                .max()
-                .orElse(0);
+    private static long highest(ShardCondition shard, ToLongFunction<ReplicaStatus> field) {
+        return shard.replicas().stream().mapToLong(field).max().orElse(0);
     }
 
-    private HealthView health(List<ShardView> shards) {
-        List<String> problems = new ArrayList<>();
-        boolean down = reports.metadataLeader().isEmpty();
-        if (down) {
-            problems.add(
-                    "the metadata shard has no leader that answers, so the lists of nodes and shards may be out of date");
-        }
-        nodes.values().stream()
-                .filter(node -> node.health() != Health.HEALTHY)
-                .forEach(node -> problems.add("node " + node.name() + ": " + node.reason()));
-        problems.addAll(reports.stale());
-        problems.addAll(reports.lapses());
-        SetAsideReplica.finding(reports.setAside()).ifPresent(problems::add);
-        List<ShardView> active = shards.stream()
-                .filter(shard -> shard.lifecycle() == ShardRecord.State.ACTIVE)
-                .sorted(Comparator.comparing(ShardView::state).reversed())
-                .toList();
-        for (ShardView shard : active) {
-            down |= shard.state() == Availability.DOWN;
-            if (shard.state() == Availability.DOWN || shard.replicas().stream().anyMatch(this::hasOwnProblem)) {
-                problems.add("shard " + shard.name() + ": " + String.join("; ", shard.problems()));
-            }
-        }
-        Availability serving = problems.isEmpty() ? Availability.HEALTHY : Availability.DEGRADED;
+    private HealthView health() {
         return new HealthView(
-                down ? Availability.DOWN : serving,
-                reports.serving().size(),
+                status.state(Finding.Severity.NOTICE),
+                status.nodesUp(),
                 nodes.size(),
-                shards.stream()
-                        .filter(shard -> shard.state() == Availability.HEALTHY)
+                shards.values().stream()
+                        .filter(shard -> shard.problems().isEmpty())
                         .count(),
                 shards.size(),
-                problems.stream().limit(MAX_PROBLEMS).toList());
+                status.findings().stream()
+                        .filter(finding -> finding.code() != Code.SHARD_AT_RISK)
+                        .map(this::asProblem)
+                        .distinct()
+                        .limit(MAX_PROBLEMS)
+                        .toList(),
+                status.findings().stream().map(Finding::toJson).toList());
     }
 
-    /** A node's problem is listed once, and not again for each of its shards. */
-    private boolean hasOwnProblem(MemberHealthView member) {
-        NodeView node = nodes.get(member.node());
-        return member.health() != Health.HEALTHY && (node == null || node.health() == Health.HEALTHY);
+    /** Words a finding for {@code problems}, which has one line for a node or a shard. */
+    private String asProblem(Finding finding) {
+        return switch (finding.code()) {
+            case METADATA_UNAVAILABLE ->
+                "the metadata shard has no leader that answers, so the lists of nodes and shards may be out of date";
+            case NODE_DOWN, NODE_NOT_SERVING, NODE_SUSPECT ->
+                Optional.ofNullable(nodes.get(finding.node()))
+                        .map(NodeView::reason)
+                        .map(reason -> "node " + finding.node() + ": " + reason)
+                        .orElse(finding.message());
+            case SHARD_DOWN,
+                    PRIMARY_FENCED,
+                    REPLICA_DIVERGED,
+                    REPLICA_MISSING,
+                    REPLICA_PROBLEM,
+                    REPLICA_BEHIND,
+                    REPLICA_SUSPECT ->
+                "shard " + finding.shard() + ": "
+                        + String.join("; ", shards.get(finding.shard()).problems());
+            default -> finding.message();
+        };
     }
 }

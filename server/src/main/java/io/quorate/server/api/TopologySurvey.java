@@ -1,20 +1,25 @@
 package io.quorate.server.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
+import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.MetadataCopy;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.StatusRequest;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
+import io.quorate.statemachine.cluster.verdict.Finding;
 import io.quorate.statemachine.concurrent.DaemonThreads;
-import io.quorate.statemachine.node.ops.BriefStatus;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -22,11 +27,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 
 /**
  * Gathers the topology with one call to each node, in parallel, and shares it briefly among all viewers. It needs no leader, and does
@@ -46,11 +54,15 @@ final class TopologySurvey implements AutoCloseable {
 
     private final AtomicBoolean invalid = new AtomicBoolean(true);
     private volatile Set<String> discovered = Set.of();
+    private final AtomicReference<Optional<List<Finding>>> scraped = new AtomicReference<>(Optional.empty());
+
+    /** Guarded by {@link #scraped}. */
+    private CompletableFuture<Void> scrape = CompletableFuture.completedFuture(null);
 
     // Guarded by this.
-    private final Map<String, RepeatedCall<JsonNode>> polls = new HashMap<>();
+    private final Map<String, RepeatedCall<NodeStatus>> polls = new HashMap<>();
     private final RepeatedCall<PlannerReport> planner = new RepeatedCall<>(threads, System::nanoTime);
-    private JsonNode metadata = MissingNode.getInstance();
+    private Optional<MetadataCopy> metadata = Optional.empty();
     private List<FailoverDecision> history = List.of();
     private Optional<TopologyView> shared = Optional.empty();
     private long sharedAtNanos;
@@ -84,12 +96,20 @@ final class TopologySurvey implements AutoCloseable {
         boolean changed = invalid.getAndSet(false);
         if (changed || shared.isEmpty() || System.nanoTime() - sharedAtNanos > SHARED_NANOS) {
             try {
-                NodeReports reports = askNodes();
-                Optional<PlannerReport> report = reports.metadataLeader()
-                        .flatMap(leader -> askPlanner(leader.path("address").asText(), changed));
+                ClusterStatus status = askNodes();
+                Optional<String> leader =
+                        status.metadataLeader().map(replica -> replica.node().value());
+                Optional<PlannerReport> report = status.nodes().stream()
+                        .filter(known -> leader.equals(Optional.of(known.name())))
+                        .findFirst()
+                        .flatMap(known -> askPlanner(known.address(), changed));
+                Optional<FailoverStatus> failover = report.map(PlannerReport::status);
+                Optional<FailoverPolicy> policy = metadata.map(copy ->
+                                copy.policy().map(FailoverJson::readPolicy).orElse(FailoverPolicy.DEFAULT))
+                        .or(() -> failover.map(FailoverStatus::policy));
                 history = report.map(PlannerReport::history).orElse(history);
-                shared = Optional.of(new TopologyAssembly(reports)
-                        .assemble(node.cluster(), report.map(PlannerReport::status), history));
+                shared = Optional.of(new TopologyAssembly(status, policy)
+                        .assemble(node.cluster(), node.self().node(), failover, history));
             } catch (RejectedExecutionException closed) {
                 throw ClusterGateway.notServing();
             }
@@ -98,41 +118,72 @@ final class TopologySurvey implements AutoCloseable {
         return shared.get();
     }
 
-    private NodeReports askNodes() {
-        Map<String, RepeatedCall.Reply<JsonNode>> replies = new HashMap<>();
+    private synchronized ClusterStatus askNodes() {
+        Map<String, NodeStatus> answers = new HashMap<>();
+        List<Census.Silent> silent = new ArrayList<>();
+        Set<String> asked = new HashSet<>();
         Set<String> unasked = addresses();
-        NodeReports reports;
+        ClusterStatus status;
         int rounds = 0;
         do {
-            ask(unasked, replies);
-            reports = new NodeReports(node.self().node(), replies, metadata);
-            discovered = Set.copyOf(reports.addresses().values());
+            ask(unasked, answers, silent);
+            asked.addAll(unasked);
+            status = ClusterStatus.ofCopiedLists(new Census(
+                    answers,
+                    silent,
+                    metadata.map(MetadataCopy::presentNodes),
+                    metadata.map(MetadataCopy::presentShards)));
+            // An address that nothing names any more is not asked again.
+            discovered = status.nodes().stream()
+                    .filter(known -> !known.name().equals(known.address()))
+                    .map(ClusterStatus.Node::address)
+                    .collect(Collectors.toSet());
             unasked = new HashSet<>(discovered);
-            unasked.removeAll(replies.keySet());
+            unasked.removeAll(asked);
             rounds++;
         } while (!unasked.isEmpty() && rounds < DISCOVERY_ROUNDS);
-        polls.keySet().retainAll(replies.keySet());
-        return reports;
+        polls.keySet().retainAll(asked);
+        return status;
     }
 
-    private void ask(Set<String> addresses, Map<String, RepeatedCall.Reply<JsonNode>> replies) {
-        ObjectNode arguments = ClusterCalls.none();
-        arguments
-                .putObject(BriefStatus.ARGUMENT)
-                .put("generation", metadata.path("generation").asLong())
-                .put("lsn", metadata.path("lsn").asLong());
+    private void ask(Set<String> addresses, Map<String, NodeStatus> answers, List<Census.Silent> silent) {
+        StatusRequest request = new StatusRequest(Optional.empty(), Optional.of(revision()));
         for (String address : addresses) {
             polls.computeIfAbsent(address, unknown -> new RepeatedCall<>(threads, System::nanoTime))
-                    .start(Duration.ZERO, () -> calls.call(address, "status", arguments, ClusterCalls.STEP));
+                    .start(Duration.ZERO, () -> calls.call(address, StatusRequest.STATUS, request, ClusterCalls.STEP));
         }
         for (String address : addresses) {
-            RepeatedCall.Reply<JsonNode> reply = polls.get(address).await();
-            replies.put(address, reply);
+            RepeatedCall.Reply<NodeStatus> reply = polls.get(address).await();
+            if (reply.value().isPresent()) {
+                answers.put(address, reply.value().get());
+            } else {
+                silent.add(new Census.Silent(address, reply.failure(), false, Optional.empty()));
+            }
             metadata = reply.value()
-                    .map(status -> status.path("metadata"))
-                    .filter(copy -> BriefStatus.isNewer(copy, metadata))
-                    .orElse(metadata);
+                    .flatMap(NodeStatus::metadata)
+                    .filter(copy -> copy.revision().isAfter(revision()))
+                    .or(() -> metadata);
         }
+    }
+
+    private MetadataCopy.Revision revision() {
+        return metadata.map(MetadataCopy::revision).orElse(MetadataCopy.Revision.NONE);
+    }
+
+    /** Returns the findings for a scrape, which a silent node must not hold up: if the survey is slow, those of the previous one. */
+    Optional<List<Finding>> findings() {
+        CompletableFuture<Void> survey;
+        synchronized (scraped) {
+            if (scrape.isDone()) {
+                scrape = CompletableFuture.supplyAsync(this::askNodes, threads)
+                        .handle((status, failure) -> Optional.ofNullable(status).map(ClusterStatus::findings))
+                        .thenAccept(scraped::set);
+            }
+            survey = scrape.copy();
+        }
+        survey.completeOnTimeout(null, RepeatedCall.WAIT_NANOS, TimeUnit.NANOSECONDS)
+                .join();
+        return scraped.get();
     }
 
     private Optional<PlannerReport> askPlanner(String address, boolean changed) {

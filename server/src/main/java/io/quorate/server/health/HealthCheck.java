@@ -1,7 +1,9 @@
 package io.quorate.server.health;
 
+import io.quorate.statemachine.authority.Ruling;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.LogStatus;
@@ -74,10 +76,10 @@ public final class HealthCheck {
         for (HostedShard shard : shards()) {
             String name = shard.descriptor().shard().value();
             try {
-                answers.add(
-                        shard.ordering() == Ordering.PER_ORIGIN
-                                ? ShardHealth.ofMultiMaster(name, shard.status())
-                                : ShardHealth.of(name, shard.status(), LogStatus.MAX_LAG_ENTRIES));
+                ShardHealth own = shard.ordering() == Ordering.PER_ORIGIN
+                        ? ShardHealth.ofMultiMaster(name, shard.status())
+                        : ShardHealth.of(name, shard.status(), LogStatus.MAX_LAG_ENTRIES);
+                answers.add(refusalOf(shard).map(own::refused).orElse(own));
             } catch (RuntimeException e) {
                 log.warn("[{}/{}] cannot tell its status", node, name, e);
                 unreadable.put(name, "cannot tell its status: " + e.getMessage());
@@ -87,6 +89,16 @@ public final class HealthCheck {
         Optional<String> problem = watched.flatMap(w -> w.problem().get());
         NodePhase phase = problem.isPresent() ? NodePhase.OUT_OF_SERVICE : phase();
         return new NodeHealth(node, peer(), phase, answers, unreadable, problem);
+    }
+
+    /** A shard that is being removed does not count, or its removal would take all of its nodes out of a load balancer. */
+    private Optional<String> refusalOf(HostedShard shard) {
+        return watched.flatMap(w -> w.shards().get())
+                .map(shards -> shards instanceof RatisShardHost host
+                        ? host.shards().authority().rule(shard)
+                        : Ruling.SERVE)
+                .filter(ruling -> ruling != Ruling.SERVE && ruling != Ruling.WAIT_FOR_DELETION)
+                .map(ruling -> ruling.describe(shard.descriptor(), node));
     }
 
     private NodePhase phase() {

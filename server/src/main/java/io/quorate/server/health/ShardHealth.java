@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * How a shard's replica on this node is. Pure: a function of its status.
@@ -56,6 +57,16 @@ public record ShardHealth(String shard, LogStatus status, boolean healthy, boole
             problems.add("this node is no member yet");
         }
         return new ShardHealth(shard, status, status.health().isEmpty(), problems.isEmpty(), problems);
+    }
+
+    /** Returns the same for a replica that its node does not let serve. */
+    ShardHealth refused(String why) {
+        return new ShardHealth(
+                shard,
+                status,
+                healthy,
+                false,
+                Stream.concat(problems.stream(), Stream.of(why)).toList());
     }
 
     /** Consensus entries that are known here to be committed and not applied yet. */

@@ -3,6 +3,7 @@ package io.quorate.server.metrics;
 import com.codahale.metrics.MetricRegistry;
 import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples;
+import io.prometheus.client.GaugeMetricFamily;
 import io.prometheus.client.exporter.common.TextFormat;
 import io.prometheus.client.hotspot.BufferPoolsExports;
 import io.prometheus.client.hotspot.ClassLoadingExports;
@@ -11,6 +12,8 @@ import io.prometheus.client.hotspot.MemoryPoolsExports;
 import io.prometheus.client.hotspot.StandardExports;
 import io.prometheus.client.hotspot.ThreadExports;
 import io.quorate.server.health.HealthCheck;
+import io.quorate.statemachine.cluster.verdict.Finding;
+import io.quorate.statemachine.cluster.verdict.Finding.Code;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.metrics.RatisMetricsBridge;
@@ -21,7 +24,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /**
@@ -42,12 +47,15 @@ public final class MetricsPage {
     private final HealthCheck health;
     private final ShardCollector shards;
     private final MetricsLevel level;
+    private final Supplier<Optional<List<Finding>>> findings;
 
     public MetricsPage(MetricRegistry own, HealthCheck health) {
-        this(own, health, MetricsLevel.FULL);
+        this(own, health, MetricsLevel.FULL, Optional::empty);
     }
 
-    public MetricsPage(MetricRegistry own, HealthCheck health, MetricsLevel level) {
+    public MetricsPage(
+            MetricRegistry own, HealthCheck health, MetricsLevel level, Supplier<Optional<List<Finding>>> findings) {
+        this.findings = findings;
         this.level = Objects.requireNonNull(level, "level");
         this.own = Objects.requireNonNull(own, "own");
         this.health = Objects.requireNonNull(health, "health");
@@ -68,6 +76,7 @@ public final class MetricsPage {
         List<MetricFamilySamples> all = new ArrayList<>(shards.collect());
         all.add(ShardCollector.engines(health.shards()));
         all.addAll((level == MetricsLevel.LEAN ? lean() : full()).all());
+        findings.get().map(MetricsPage::count).ifPresent(all::add);
         JVM.forEach(collector -> all.addAll(collector.collect()));
         return all;
     }
@@ -102,5 +111,15 @@ public final class MetricsPage {
                     shard.descriptor().shard().value());
         }
         return names;
+    }
+
+    private static MetricFamilySamples count(List<Finding> found) {
+        GaugeMetricFamily family = new GaugeMetricFamily(
+                "quorate_findings", "The cluster's findings, as in 'quorate status'.", List.of("code", "severity"));
+        List<Code> codes = found.stream().map(Finding::code).toList();
+        for (Code code : Code.values()) {
+            family.addMetric(List.of(code.toString(), code.severity.toString()), Collections.frequency(codes, code));
+        }
+        return family;
     }
 }

@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.server.api.ApiViews.Availability;
 import io.quorate.server.api.ApiViews.MemberHealthView;
 import io.quorate.server.api.ApiViews.RebuildKind;
 import io.quorate.server.api.ApiViews.RebuildView;
 import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
@@ -19,6 +21,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +31,8 @@ import org.junit.jupiter.api.Test;
 
 /** Statuses without metadata, as nodes of an older version give them. */
 class TopologyAssemblyTest {
-    private final Map<String, RepeatedCall.Reply<JsonNode>> replies = new HashMap<>();
+    private final Map<String, JsonNode> replies = new HashMap<>();
+    private final List<Census.Silent> silent = new ArrayList<>();
 
     private static PeerId peer(int node) {
         return new PeerId(new NodeId("n" + node), new Incarnation(node));
@@ -38,8 +42,9 @@ class TopologyAssemblyTest {
         ObjectNode status = DescriptorJson.object()
                 .put("node", "n" + node)
                 .put("address", "n" + node + ":1")
-                .put("cluster", "c");
-        replies.put("n" + node + ":1", new RepeatedCall.Reply<>(Optional.of(status), "", 0));
+                .put("peer", peer(node).toString())
+                .put("cluster", new UUID(1, 1).toString());
+        replies.put("n" + node + ":1", status);
         ObjectNode replica = status.putArray("shards")
                 .addObject()
                 .put("shard", "meta")
@@ -58,15 +63,19 @@ class TopologyAssemblyTest {
     }
 
     private TopologyView topology() {
-        NodeReports reports = new NodeReports(new NodeId("n1"), replies, MissingNode.getInstance());
-        return new TopologyAssembly(reports).assemble(new ClusterId(new UUID(1, 1)), Optional.empty(), List.of());
+        Map<String, NodeStatus> answers = new HashMap<>();
+        replies.forEach((address, json) -> answers.put(address, AdminJson.read(json, NodeStatus.class)));
+        ClusterStatus status =
+                ClusterStatus.ofCopiedLists(new Census(answers, silent, Optional.empty(), Optional.empty()));
+        return new TopologyAssembly(status, Optional.empty())
+                .assemble(new ClusterId(new UUID(1, 1)), new NodeId("n1"), Optional.empty(), List.of());
     }
 
     @Test
     void aDeposedLeaderIsNotShownAsLeaderAndItsLagCountsFromTheNewOne() {
         replica(1, 1, 4).put("appliedIndex", 8990).put("committedIndex", 8990);
         replica(2, 2, 5);
-        replies.put("n3:1", new RepeatedCall.Reply<>(Optional.empty(), "connection refused", 0));
+        silent.add(new Census.Silent("n3:1", "connection refused", false, Optional.empty()));
 
         TopologyView topology = topology();
         assertThat(topology.metadataLeader()).isEqualTo("n2");
@@ -74,7 +83,7 @@ class TopologyAssemblyTest {
                 .extracting(MemberHealthView::lagEntries)
                 .containsExactly(10L, 0L, null);
         assertThat(topology.health().problems()).containsExactly("node n3: connection refused");
-        assertThat(topology.health().state()).isEqualTo(Availability.DEGRADED);
+        assertThat(topology.health().state()).isEqualTo(ClusterStatus.State.DEGRADED);
     }
 
     @Test

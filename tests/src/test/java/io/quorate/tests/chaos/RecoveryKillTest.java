@@ -12,7 +12,6 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.cluster.rpc.NewestGenerations;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -202,7 +201,7 @@ class RecoveryKillTest {
             }
             assertThat(admin.nodes().path("nodes")).hasSize(2);
             assertThat(SetAsideReplica.in(admin.status())).isEmpty();
-            assertThat(admin.status()).noneMatch(status -> status.has(NewestGenerations.PROBLEMS));
+            assertThat(admin.status()).noneMatch(status -> status.has("stale"));
         }
     }
 }

@@ -35,7 +35,7 @@ final class GeneratedAnswers implements AutoCloseable {
                 .put("cluster", "c1")
                 .put("answeredBy", "n1")
                 .put("metadataLeader", "n1");
-        topology.putObject("health").put("state", "healthy").putArray("problems");
+        topology.putObject("health").put("state", "healthy").putArray("findings");
         topology.putObject("caller").put("name", "ada").put("role", "operator").put("mayOperate", true);
         List.of("standbys", "rebuilds", "history").forEach(topology::putArray);
         List<String> nodes = List.of("n1", "n2", "n3");

@@ -50,6 +50,19 @@ class PageStatesTest {
         }
     }
 
+    private void report(String code, String severity, String shard) {
+        ObjectNode health = cluster.withObject("/health");
+        if (health.path("findings").isEmpty()) {
+            health.put("state", severity.equals("critical") ? "down" : "degraded");
+        }
+        add(health, "findings")
+                .put("code", code)
+                .put("severity", severity)
+                .put("shard", shard)
+                .put("message", shard + " has a problem")
+                .put("nextStep", "Repair it.");
+    }
+
     private void open(String headline) {
         answers.show(cluster);
         browser.open(answers.port());
@@ -60,11 +73,14 @@ class PageStatesTest {
     void aThousandShardsArePagedAndFilteredWithProblemsFirst() {
         cluster = GeneratedAnswers.cluster(1000);
         cluster.withObject("/shards/900").put("state", "down").remove("leader");
+        report("shard_down", "critical", "s900");
         for (int i = 500; i < 600; i++) {
             cluster.withObject("/shards/" + i).put("state", "degraded");
+            report("shard_at_risk", "warning", "s" + i);
         }
         open("1 shard is down");
         assertThat(browser.texts("#problems button")).containsExactly("Shard s900", "100 shards");
+        browser.awaitText("#problems", "s900 has a problem", "shard_down", "Repair it.", "and 99 more");
         assertThat(browser.texts(NAMES)).hasSize(25).startsWith("s900", "s500", "s501");
         browser.click("#shards nav button:last-child");
         assertThat(browser.texts(NAMES)).hasSize(25).endsWith("s999");
@@ -83,6 +99,7 @@ class PageStatesTest {
         browser.script(
                 "getSelection().selectAllChildren(document.querySelector(arguments[0]))", shard("s2") + " .leader");
         cluster.withObject("/shards/2").put("state", "degraded");
+        report("shard_at_risk", "warning", "s2");
         answers.show(cluster);
         browser.awaitText("h1", "degraded");
         assertThat(browser.texts(NAMES)).containsExactly("s2", "s0", "s1");
@@ -129,6 +146,7 @@ class PageStatesTest {
                 .putObject("action")
                 .put("summary", text)
                 .put("reason", text);
+        report(text, "warning", text);
         open("degraded");
         browser.click(".node.bad button[aria-label]");
         for (String part :

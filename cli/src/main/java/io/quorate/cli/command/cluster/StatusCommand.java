@@ -1,16 +1,23 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.cluster.admin.ShardCondition;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.cluster.rpc.NewestGenerations;
-import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.ClusterLook;
-import io.quorate.topology.ShardId;
+import io.quorate.failover.detector.HealthCause;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
+import io.quorate.statemachine.cluster.verdict.Finding;
+import io.quorate.statemachine.cluster.verdict.Finding.Code;
+import io.quorate.statemachine.cluster.verdict.ShardCondition;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -18,8 +25,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -28,7 +38,7 @@ import picocli.CommandLine.Mixin;
         name = "status",
         description = {
             "Shows the cluster's health in one line, then each node's replicas with their roles, progress and"
-                    + " problems.",
+                    + " problems, and last the findings with their next steps.",
             "",
             "Asks every node of the cluster, whichever --server names. Exits with 0 if nothing is wrong, with 7 if all shards serve but a "
                     + "node does not answer or a replica has a problem or is far behind, with 5 if a shard takes no writes, the metadata cannot be read, or there is "
@@ -39,6 +49,9 @@ import picocli.CommandLine.Mixin;
         footerHeading = "%nExamples:%n",
         footer = {"  quorate status", "  quorate status --json | jq '.nodes[].shards[].appliedLsn'"})
 public final class StatusCommand implements Callable<Integer> {
+    private static final int SHOWN_PER_CODE = 10;
+    private static final Set<String> UNREMARKABLE = Set.of(HealthCause.NONE.name(), HealthCause.NOT_OBSERVED.name());
+
     @Mixin
     private ClusterOptions cluster;
 
@@ -47,119 +60,123 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ClusterLook look = cluster.admin(output::progress, ClusterAdmin::look);
-        ClusterSummary summary = ClusterSummary.of(look);
-        boolean initialised = summary.cluster().isPresent();
-        StringBuilder text = new StringBuilder(summary.text());
-        List<String> waiting = look.nodes().stream()
-                .filter(node -> !node.has("error"))
-                .map(node -> node.path("address").asText())
-                .toList();
-        if (!initialised && !waiting.isEmpty()) {
-            text.append(": make a cluster with 'quorate init --server ")
-                    .append(String.join(",", waiting))
-                    .append("'");
+        Census census = cluster.admin(
+                output::progress, admin -> NodeModules.calls(admin).everybody());
+        ClusterStatus status = ClusterStatus.of(census);
+        StatusSummary summary = new StatusSummary(census, status);
+        String waiting = census.nodes().stream().map(NodeStatus::address).collect(Collectors.joining(","));
+        String hint = status.cluster().isPresent() || waiting.isEmpty()
+                ? ""
+                : ": make a cluster with 'quorate init --server " + waiting + "'";
+        List<String> lines = new ArrayList<>(List.of(summary.text() + hint));
+        List<ObjectNode> nodes = new ArrayList<>();
+        for (Record answer : census.all()) {
+            ObjectNode json = AdminJson.write(answer);
+            nodes.add(json);
+            if (answer instanceof NodeStatus node) {
+                describe(node, status, lines);
+            } else if (answer instanceof Census.Silent silent) {
+                Optional<String> name = status.nodes().stream()
+                        .filter(node -> node.address().equals(silent.address())
+                                && !node.name().equals(node.address()))
+                        .map(ClusterStatus.Node::name)
+                        .findFirst();
+                name.ifPresent(known -> json.put("node", known));
+                lines.add(String.format("%-10s %s", name.orElse("?"), silent.error()));
+                describeHealth(status.monitor(), seen -> seen.address().equals(Optional.of(silent.address())), lines);
+            }
         }
-        text.append(System.lineSeparator());
-        ObservedHealth health = new ObservedHealth(look.nodes(), summary.cluster());
-        for (JsonNode node : look.nodes()) {
-            describe(node, summary, text);
-            health.linesAbout(node).forEach(line -> text.append(String.format("  %s%n", line)));
+        for (Code code : Code.values()) {
+            describeFindings(code, summary.messages(code), lines);
         }
-        metadataVoters(look.nodes()).ifPresent(voters -> MetadataVoters.warn(voters, output));
-        output.print(json(look, summary, health), text.toString().stripTrailing());
-        return summary.state().code().status();
+        status.metadataLeader()
+                .map(leader -> leader.peers().stream().map(Peer::role).toList())
+                .ifPresent(roles -> MetadataVoters.warn(Collections.frequency(roles, Role.VOTER), output));
+        output.print(json(summary, nodes), String.join(System.lineSeparator(), lines));
+        return summary.exitCode().status();
     }
 
-    private static Map<String, Object> json(ClusterLook look, ClusterSummary summary, ObservedHealth health) {
+    private static Map<String, Object> json(StatusSummary summary, List<ObjectNode> nodes) {
+        ClusterStatus status = summary.status();
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("initialised", summary.cluster().isPresent());
-        json.put("healthy", summary.state() == ClusterSummary.State.HEALTHY);
-        json.put("state", summary.state().label());
-        json.put("cluster", summary.cluster().orElse(null));
-        json.put("nodesUp", summary.nodesUp());
-        json.put("nodesKnown", summary.nodesKnown());
+        json.put("initialised", status.cluster().isPresent());
+        json.put("healthy", summary.exitCode() == ExitCode.OK);
+        json.put("state", summary.state());
+        json.put("cluster", status.cluster().map(ClusterId::toString).orElse(null));
+        json.put("nodesUp", status.nodesUp());
+        json.put("nodesKnown", status.nodes().size());
         json.put("shardsHealthy", summary.shardsHealthy());
-        json.put("shardsKnown", summary.shardsKnown());
+        json.put("shardsKnown", summary.shards().count());
         json.put("problems", summary.problems());
-        json.put("health", health.view().orElse(null));
-        List<JsonNode> nodes = new ArrayList<>();
-        for (JsonNode node : look.nodes()) {
-            Optional<String> name =
-                    Optional.ofNullable(summary.names().get(node.path("address").asText()));
-            nodes.add(node.has("error") && name.isPresent() ? ((ObjectNode) node).put("node", name.get()) : node);
-        }
+        json.put("findings", status.findings().stream().map(Finding::toJson).toList());
+        json.put("health", status.monitor().map(AdminJson::write).orElse(null));
         json.put("nodes", nodes);
         return json;
     }
 
-    private static void describe(JsonNode node, ClusterSummary summary, StringBuilder text) {
-        String address = node.path("address").asText();
-        if (node.has("error")) {
-            String name = summary.names().getOrDefault(address, "?");
-            text.append(String.format("%-10s %s%n", name, node.path("error").asText()));
-            return;
-        }
-        String its = node.path("cluster").asText();
-        String cluster = !node.path("cluster").isTextual()
-                ? "part of no cluster yet"
-                : summary.cluster().filter(its::equals).isPresent() ? "" : "cluster " + its;
-        text.append(String.format("%-10s %-22s %s", node.path("node").asText(), address, cluster)
-                        .stripTrailing())
-                .append(System.lineSeparator());
-        ClusterSummary.outOfService(node).ifPresent(why -> text.append(String.format("  PROBLEM: %s%n", why)));
-        for (JsonNode shard : node.path("shards")) {
-            text.append(String.format(
-                    "  %-18s %-9s epoch %-5d lsn %-10d index %d of %d  %s%s%s%n",
-                    shard.path("shard").asText(),
-                    role(shard),
-                    shard.path("epoch").asLong(),
-                    shard.path("appliedLsn").asLong(),
-                    shard.path("appliedIndex").asLong(),
-                    shard.path("committedIndex").asLong(),
-                    DescriptorJson.readConsensus(shard.path("descriptor")),
-                    standby(shard),
-                    ShardCondition.complaint(shard)
-                            .map(problem -> "  PROBLEM: " + problem)
-                            .orElse("")));
+    private static void describeFindings(Code code, List<String> messages, List<String> lines) {
+        if (!messages.isEmpty()) {
+            lines.add(String.format("%n%s %s", code.severity, code));
+            messages.stream().limit(SHOWN_PER_CODE).forEach(message -> lines.add("  - " + message.replace('\n', ' ')));
+            if (messages.size() > SHOWN_PER_CODE) {
+                lines.add("  - and " + (messages.size() - SHOWN_PER_CODE) + " more, which --json lists");
+            }
+            lines.add("  Next: " + code.nextStep);
         }
     }
 
-    private static String standby(JsonNode shard) {
-        if (!shard.path("standby").asBoolean() || role(shard).equals("witness")) {
+    private static void describe(NodeStatus node, ClusterStatus status, List<String> lines) {
+        String cluster = node.cluster()
+                .map(its -> node.cluster().equals(status.cluster()) ? "" : "cluster " + its)
+                .orElse("part of no cluster yet");
+        lines.add(String.format("%-10s %-22s %s", node.node(), node.address(), cluster)
+                .stripTrailing());
+        node.outOfService().ifPresent(why -> lines.add("  PROBLEM: " + why));
+        for (ReplicaStatus replica : node.shards()) {
+            lines.add(String.format(
+                    "  %-18s %-9s epoch %-5d lsn %-10d index %d of %d  %s%s%s",
+                    replica.shard(),
+                    role(replica),
+                    replica.epoch(),
+                    replica.appliedLsn(),
+                    replica.appliedIndex(),
+                    replica.committedIndex(),
+                    replica.descriptor().orElseThrow().consensus(),
+                    standby(replica),
+                    ShardCondition.complaint(replica).map("  PROBLEM: "::concat).orElse("")));
+        }
+        Predicate<Observation> about =
+                seen -> seen.peer().equals(node.peer()) || seen.address().equals(Optional.of(node.address()));
+        describeHealth(status.monitor(), about, lines);
+        if (!node.health().equals(status.monitor())) { // A node that is cut off speaks for itself as well.
+            describeHealth(node.health(), about.and(seen -> seen.cause().equals(HealthCause.CUT_OFF.name())), lines);
+        }
+    }
+
+    private static void describeHealth(
+            Optional<NodeStatus.Monitor> monitor, Predicate<Observation> wanted, List<String> lines) {
+        monitor.ifPresent(view -> Stream.concat(view.nodes().stream(), view.replicas().stream())
+                .filter(seen -> wanted.test(seen) && !UNREMARKABLE.contains(seen.cause()))
+                .forEach(seen -> lines.add(
+                        "  health: " + seen.shard().map(shard -> shard + " on ").orElse("") + seen.node() + " is "
+                                + seen.state() + " for " + seen.forMillis() / 1000 + " s, as seen by " + view.observer()
+                                + ": " + seen.reason().replace('\n', ' '))));
+    }
+
+    private static String standby(ReplicaStatus replica) {
+        if (!replica.isStandby() || role(replica).equals("witness")) {
             return "";
         }
-        return shard.path("copying").asBoolean() ? "  standby, receives the state of its primary" : "  standby";
+        return replica.copying().orElse(false) ? "  standby, receives the state of its primary" : "  standby";
     }
 
-    private static String role(JsonNode shard) {
-        if (shard.path(NewestGenerations.SUPERSEDED).asBoolean()) {
-            return "stale";
+    private static String role(ReplicaStatus replica) {
+        if (replica.superseded() || replica.leads()) {
+            return replica.superseded() ? "stale" : "leader";
         }
-        if (shard.path("leads").asBoolean()) {
-            return "leader";
-        }
-        for (JsonNode peer : shard.path("peers")) {
-            if (peer.path("id").asText().equals(shard.path("self").asText())) {
-                String role = peer.path("role").asText();
-                String voter = ClusterCalls.isMultiMaster(shard) ? "replica" : "follower";
-                return role.equals("VOTER") ? voter : role.toLowerCase(Locale.ROOT);
-            }
-        }
-        return "joining";
-    }
-
-    /** By the word of the metadata's leader. */
-    private static OptionalInt metadataVoters(List<JsonNode> nodes) {
-        for (JsonNode node : nodes) {
-            for (JsonNode shard : node.path("shards")) {
-                if (shard.path("shard").asText().equals(ShardId.METADATA.value())
-                        && shard.path("leads").asBoolean()) {
-                    return OptionalInt.of(
-                            Collections.frequency(shard.path("peers").findValuesAsText("role"), "VOTER"));
-                }
-            }
-        }
-        return OptionalInt.empty();
+        String voter = replica.isMultiMaster() ? "replica" : "follower";
+        return replica.role()
+                .map(role -> role == Role.VOTER ? voter : role.name().toLowerCase(Locale.ROOT))
+                .orElse("joining");
     }
 }

@@ -10,10 +10,10 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Outage;
-import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.logapp.LogPage;
 import io.quorate.statemachine.subscribe.SameShard;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -245,7 +245,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
         try {
             return Optional.of(cluster().admin(trouble -> {}, FOLLOW_PATIENCE, admin -> {
                 String peer = admin.leader(shard()).path("self").asText();
-                leader = Optional.of(ShardCondition.nodeOf(peer));
+                leader = Optional.of(PeerId.parse(peer).node().value());
                 return admin.find(shard());
             }));
         } catch (RuntimeException e) {

@@ -5,10 +5,10 @@ import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.OnOneShard;
-import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.topology.plan.Weaknesses;
@@ -63,7 +63,7 @@ public abstract class OnObjects extends OnOneShard {
 
     private static int voters(ClusterAdmin admin, ShardId shard) {
         return (int) admin.leader(shard).path("peers").findValuesAsText("role").stream()
-                .filter(ShardCondition.VOTING::contains)
+                .filter(role -> Role.valueOf(role).votes())
                 .count();
     }
 

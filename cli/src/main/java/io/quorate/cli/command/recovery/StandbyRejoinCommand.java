@@ -9,7 +9,6 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.JsonText;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.cluster.admin.ShardCondition;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -22,6 +21,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogSlice;
@@ -110,7 +110,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
         output().progress(what + " saved to " + file);
         List<NodeId> nodes = new ArrayList<>();
         for (JsonNode peer : leader.path("peers")) {
-            String node = ShardCondition.nodeOf(peer.path("id").asText());
+            String node = PeerId.parse(peer.path("id").asText()).node().value();
             if (peer.path("role").asText().equals("WITNESS")) {
                 output().note("node " + node + " is its witness no more; add it again once the standby follows");
             } else {

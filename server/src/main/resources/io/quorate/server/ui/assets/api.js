@@ -18,7 +18,8 @@
  * @typedef {{policy: Policy, node?: string, holds: Hold[]}} Planner
  * @typedef {{id: number, action: Action, began: string, outcome: string, detail?: string}} Decision
  * @typedef {{name: string, role: string, mayOperate: boolean, reason?: string}} Caller
- * @typedef {{state: State, problems: string[]}} ClusterHealth
+ * @typedef {{code: string, severity: string, node?: string, shard?: string, message: string, nextStep: string}} Finding
+ * @typedef {{state: State, findings: Finding[]}} ClusterHealth
  * @typedef {{cluster: string, answeredBy: string, metadataLeader?: string, health: ClusterHealth, nodes: Node[],
  *   shards: Shard[], standbys: Standby[], rebuilds: Rebuild[], planner?: Planner, history: Decision[],
  *   caller: Caller}} Topology

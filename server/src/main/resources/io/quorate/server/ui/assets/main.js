@@ -1,6 +1,5 @@
 // Puts the sections together, and draws the page whenever its state changes.
 /** @import {Topology} from "./api.js" */
-/** @import {Finding} from "./verdict.js" */
 import { plannerSection, rebuildsSection, standbysSection } from "./activity.js";
 import { hasToken } from "./api.js";
 import { drawDialogAndNotices } from "./dialog.js";
@@ -9,21 +8,17 @@ import { nodesSection } from "./nodes.js";
 import { shardsSection } from "./shards.js";
 import { signInSection } from "./sign-in.js";
 import { askForToken, changes, isStale, poll, state, whyReadOnly } from "./state.js";
-import { findProblems, judge, problemsSection, verdictSection } from "./verdict.js";
+import { headline, problemsSection, verdictSection } from "./verdict.js";
 import { badge, callout } from "./widgets.js";
 
 const SECTIONS = { nodes: "Nodes", shards: "Shards", rebuilds: "Rebuilds", standbys: "Standbys", planner: "Failover" };
 
 function draw() {
   const { topology, signIn } = state;
-  const findings = topology ? findProblems(topology) : [];
-  const verdict = judge(findings);
+  const verdict = headline();
   document.title = `${signIn ? "Sign in" : verdict.title} · Quorate`;
   render(byId("header"), header(topology));
-  render(
-    byId("main"),
-    signIn ? [signInSection(signIn)] : [verdictSection(verdict), topology && sections(topology, findings)],
-  );
+  render(byId("main"), signIn ? [signInSection(signIn)] : [verdictSection(verdict), topology && sections(topology)]);
   drawDialogAndNotices();
   if (signIn) byId("token").focus();
 }
@@ -70,16 +65,13 @@ function header(topology) {
   ];
 }
 
-/**
- * @param {Topology} topology
- * @param {Finding[]} findings
- */
-function sections(topology, findings) {
+/** @param {Topology} topology */
+function sections(topology) {
   const reason = whyReadOnly();
   return h(
     isStale() ? "div.stack.stale" : "div.stack",
     {},
-    problemsSection(findings),
+    problemsSection(topology),
     reason && callout("info", h("strong", {}, "Read-only: "), reason),
     nodesSection(topology),
     shardsSection(topology),

@@ -43,6 +43,10 @@ function setFilter(filter, problemsOnly = state.problemsOnly) {
  * @param {string} word
  */
 function matches(shard, word) {
+  if (word.startsWith("finding:"))
+    return state.topology?.health.findings.some(
+      (found) => found.shard === shard.name && `finding:${found.code}` === word,
+    );
   const { name, engine, application, leader = "" } = shard;
   const fields = Object.entries({ shard: name, engine, application, leader, state: shardStatus(shard) });
   for (const replica of shard.replicas) fields.push(["node", replica.node]);

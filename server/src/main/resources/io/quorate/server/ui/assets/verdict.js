@@ -1,74 +1,22 @@
-// The top of the page: one sentence on the cluster, and its problems, the worst first.
-/** @import {Topology} from "./api.js" */
+// The top of the page: one sentence on the cluster, and the findings that the node reports.
+/** @import {Finding, Topology} from "./api.js" */
 /** @import {Tone} from "./widgets.js" */
 import { h } from "./dom.js";
 import { count, duration, number, time } from "./format.js";
 import { shardsLink } from "./shards.js";
 import { isStale, state } from "./state.js";
-import { shardStatus, standbyStatus } from "./status.js";
-import { badge, foldedList, icon, rank, section } from "./widgets.js";
+import { shardStatus } from "./status.js";
+import { badge, foldedList, icon, section } from "./widgets.js";
 
-/** @typedef {{status: string, subject: string, text: string, filter?: string}} Finding */
 /** @typedef {{tone: Tone, title: string, text: string, command?: string}} Verdict */
 
-/** More shards than this in one state share one line, since one dead node degrades all of its shards. */
-const MAX_NAMED_SHARDS = 3;
+/** More findings than this of one code share one line, since one dead node affects all of its shards. */
+const MAX_SEPARATE = 3;
 
-/**
- * @param {Topology} topology
- * @returns {Finding[]}
- */
-export function findProblems(topology) {
-  const nodes = topology.nodes
-    .filter((node) => node.health !== "healthy")
-    .map((node) => ({
-      status: node.health,
-      subject: `Node ${node.name}`,
-      text: `${node.reason ?? node.health}${node.maintenance ? " (in maintenance)" : ""}`,
-      filter: `node:${node.name}`,
-    }));
-  const standbys = topology.standbys
-    .filter((standby) => standbyStatus(standby) !== "active")
-    .map((standby) => ({
-      status: standbyStatus(standby),
-      subject: `Slot ${standby.name} of ${standby.shard}`,
-      text: standby.problem ?? `nothing is sent to ${standby.target}`,
-    }));
-  const found = [...shardProblems(topology, "down"), ...nodes, ...shardProblems(topology, "degraded"), ...standbys];
-  if (found.length > 0 || topology.health.state === "healthy")
-    return found.sort((a, b) => rank(a.status) - rank(b.status));
-  return [{ status: topology.health.state, subject: "Cluster", text: topology.health.problems.join("; ") }];
-}
-
-/**
- * @param {Topology} topology
- * @param {string} status
- * @returns {Finding[]}
- */
-function shardProblems(topology, status) {
-  const shards = topology.shards.filter((shard) => shardStatus(shard) === status);
-  if (shards.length <= MAX_NAMED_SHARDS) {
-    return shards.map(({ name, problems }) => ({
-      status,
-      subject: `Shard ${name}`,
-      text: problems.join("; "),
-      filter: `shard:${name}`,
-    }));
-  }
-  const causes = [...new Set(shards.flatMap((shard) => shard.problems))];
-  const text = [...causes.slice(0, 2), ...(causes.length > 2 ? [`and ${number(causes.length - 2)} more`] : [])].join(
-    "; ",
-  );
-  return [{ status, subject: count(shards.length, "shard"), text, filter: `state:${status}` }];
-}
-
-/**
- * @param {Finding[]} findings
- * @returns {Verdict}
- */
-export function judge(findings) {
+/** @returns {Verdict} */
+export function headline() {
   const { topology, problem, receivedAt } = state;
-  if (!topology) return judgeWithoutData();
+  if (!topology) return headlineWithoutData();
   if (isStale()) {
     const age = `This is the cluster as of ${time(receivedAt)}, ${duration(Date.now() - receivedAt)} ago.`;
     const text = `${age} The page keeps trying; you can also open it on another node. ${problem?.detail ?? ""}`;
@@ -77,7 +25,7 @@ export function judge(findings) {
   const down = topology.shards.filter((shard) => shardStatus(shard) === "down").length;
   const silent = topology.nodes.filter((node) => !node.reachable).length;
   const nodes = silent > 0 ? `${count(silent, "node does", "nodes do")} not answer.` : "Every node answers.";
-  if (down > 0 || topology.health.state === "down") {
+  if (topology.health.state === "down") {
     const title = down > 0 ? `${count(down, "shard is", "shards are")} down` : "The metadata shard is down";
     const lists = topology.metadataLeader ? "" : " Without a metadata leader, the lists below may be incomplete.";
     return {
@@ -86,13 +34,13 @@ export function judge(findings) {
       text: `${down > 1 ? "They take" : "It takes"} no writes, as far as ${topology.answeredBy} can see. ${nodes}${lists}`,
     };
   }
-  return findings.length > 0
+  return topology.health.state === "degraded"
     ? { tone: "warn", title: "The cluster is degraded", text: `${nodes} No shard is down.` }
     : { tone: "ok", title: "The cluster is healthy", text: "Every node answers, and no shard has a problem." };
 }
 
 /** @returns {Verdict} */
-function judgeWithoutData() {
+function headlineWithoutData() {
   const { problem } = state;
   if (!problem) return { tone: "unknown", title: "Loading the topology", text: `Waiting for ${location.host}.` };
   if (problem.code === "NOT_SERVING") {
@@ -142,16 +90,39 @@ function figures({ nodes, shards }) {
   return h("dl.figures", {}, ...views);
 }
 
-/** @param {Finding[]} findings */
-export function problemsSection(findings) {
-  const list = foldedList("problems", findings, ({ status, subject, text, filter }) =>
+/** @param {Topology} topology */
+export function problemsSection({ health: { findings } }) {
+  const rows = [...new Set(findings.map(({ code }) => code))].flatMap((code) => {
+    const alike = findings.filter((finding) => finding.code === code);
+    const shown = alike.length > MAX_SEPARATE ? alike.slice(0, 1) : alike;
+    return shown.map((finding, index) => ({ finding, key: `${code} ${index}`, more: alike.length - shown.length }));
+  });
+  const list = foldedList("problems", rows, ({ finding, key, more }) =>
     h(
       "li.problem",
-      { key: filter ?? subject },
-      badge(status),
-      filter ? shardsLink(subject, filter) : h("span", {}, subject),
-      h("p", {}, text),
+      { key },
+      badge(finding.severity),
+      subject(finding, more),
+      h(
+        "div",
+        {},
+        h("p", {}, more > 0 ? `${finding.message}, and ${number(more)} more` : finding.message),
+        h("p.muted", {}, h("code", {}, finding.code), ` ${finding.nextStep}`),
+      ),
     ),
   );
-  return findings.length > 0 && section("problems", "Problems", [], list);
+  return rows.length > 0 && section("problems", "Problems", [], list);
+}
+
+/**
+ * @param {Finding} finding
+ * @param {number} more
+ */
+function subject({ code, node, shard }, more) {
+  if (more > 0) {
+    const text = count(more + 1, shard && node ? "replica" : shard ? "shard" : "finding");
+    return shard ? shardsLink(text, `finding:${code}`) : h("span", {}, text);
+  }
+  if (shard) return shardsLink(`Shard ${shard}`, `shard:${shard}`);
+  return node ? shardsLink(`Node ${node}`, `node:${node}`) : h("span", {}, "Cluster");
 }

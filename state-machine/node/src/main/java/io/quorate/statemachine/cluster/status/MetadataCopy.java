@@ -21,4 +21,14 @@ public record MetadataCopy(
     public Revision revision() {
         return new Revision(generation, lsn);
     }
+
+    public List<NodeRecord> presentNodes() {
+        return nodes.stream().filter(NodeRecord::isRegistered).toList();
+    }
+
+    public List<ShardRecord> presentShards() {
+        return shards.stream()
+                .filter(shard -> shard.state() != ShardRecord.State.REMOVED)
+                .toList();
+    }
 }

@@ -1,7 +1,5 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
 import io.quorate.statemachine.host.HostedShard;
@@ -16,12 +14,9 @@ import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.Slot;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Finds the archives, standbys and arbiters that do not protect their shards, for the status. A former primary loses its slots when it
@@ -29,7 +24,6 @@ import java.util.TreeSet;
  */
 public final class ProtectionLapses {
     private static final String NOTE = "archive.ended";
-    private static final String STATUS_FIELD = "lapses";
 
     /** @param place where the shard was archived; empty to withdraw the note */
     public record EndedArchive(String shard, String place) {
@@ -75,18 +69,6 @@ public final class ProtectionLapses {
     public void addTo(NodeOperations operations) {
         operations.add(NOTE, json -> RecordJson.encode(note(RecordJson.decode(json, EndedArchive.class))), true);
         operations.status().lapses = this::find;
-    }
-
-    /** Returns a sentence for each lapse that the statuses of some nodes name. */
-    public static List<String> in(Collection<JsonNode> statuses) {
-        Set<String> found = new TreeSet<>();
-        for (JsonNode status : statuses) {
-            for (JsonNode json : status.path(STATUS_FIELD)) {
-                Lapse lapse = AdminJson.read(json, Lapse.class);
-                found.add("shard " + lapse.shard() + ": " + lapse.text());
-            }
-        }
-        return List.copyOf(found);
     }
 
     private Noted note(EndedArchive note) {

@@ -250,7 +250,7 @@ final class ComparedLog implements ChainListener {
                 group.peers(), opponents, allies(opponents), opponents.stream().anyMatch(this::leads))) {
             stop("that of " + Verdicts.names(opponents));
         } else {
-            replica.warnOfLog(Optional.of("its log has forked from that of " + Verdicts.names(opponents)
+            replica.warnOfLog(Optional.of(ReplicaComparisons.FORKED + Verdicts.names(opponents)
                     + "; start all voters, so that the smaller side is set aside"));
         }
     }

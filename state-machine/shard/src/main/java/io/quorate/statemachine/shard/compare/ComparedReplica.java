@@ -131,6 +131,6 @@ final class ComparedReplica {
     }
 
     private String disputeText() {
-        return "the replicas' states differ and no majority agrees; run 'quorate verify " + name() + "'";
+        return ReplicaComparisons.DISPUTED + " and no majority agrees; run 'quorate verify " + name() + "'";
     }
 }

@@ -37,6 +37,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +48,9 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
 
     /** Begins the reason of every replica that was stopped for a difference. */
     static final String DIFFERS = "it differs from the other replicas: ";
+
+    static final String DISPUTED = "the replicas' states differ";
+    static final String FORKED = "its log has forked from that of ";
 
     private static final Logger log = LoggerFactory.getLogger(ReplicaComparisons.class);
     private static final int MAX_QUEUED = 4096;
@@ -128,6 +132,11 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     public static void deleteFiles(Path directory, UUID group) throws IOException {
         Files.deleteIfExists(disputeFile(directory, group));
         Files.deleteIfExists(markFile(directory, group));
+    }
+
+    /** Returns whether a replica's problem, or the reason why it was set aside, is that it differs from its peers. */
+    public static boolean isDifference(String problem) {
+        return Stream.of(DIFFERS, DISPUTED, FORKED).anyMatch(problem::contains);
     }
 
     /** Counts the replicas in a data directory that were set aside for a difference, or whose state is disputed. */

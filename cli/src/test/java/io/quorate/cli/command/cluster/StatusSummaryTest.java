@@ -3,19 +3,37 @@ package io.quorate.cli.command.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.cli.command.cluster.ClusterSummary.State;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.statemachine.cluster.admin.ShardCondition;
-import io.quorate.statemachine.node.ClusterLook;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
+import io.quorate.statemachine.cluster.verdict.Finding;
+import io.quorate.statemachine.cluster.verdict.Finding.Code;
+import io.quorate.statemachine.cluster.verdict.ShardCondition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-class ClusterSummaryTest {
-    private static final String ID = "c-1";
+class StatusSummaryTest {
+    private static final String ID = new UUID(1, 1).toString();
+    private static final String OTHER = new UUID(2, 2).toString();
     private static final String LIFE = ".00000000deadbeef";
 
     private static final String NO_METADATA =
@@ -55,7 +73,7 @@ class ClusterSummaryTest {
     /** Of a shard on nodes 1 to 3. */
     private static ObjectNode replica(String shard, int node, int leader) {
         ObjectNode replica = object().put("shard", shard)
-                .put("generation", 1)
+                .put("generation", 2)
                 .put("self", "n" + node + LIFE)
                 .put("leads", node == leader)
                 .put("epoch", 1);
@@ -75,7 +93,12 @@ class ClusterSummaryTest {
 
     private static ObjectNode record(String shard, String state, int... nodes) {
         ObjectNode record = object().put("state", state);
-        record.putObject("descriptor").put("shard", shard).set("peers", peers(nodes));
+        record.putObject("descriptor")
+                .put("cluster", ID)
+                .put("generation", 2)
+                .put("application", "kv")
+                .put("shard", shard)
+                .set("peers", peers(nodes));
         return record;
     }
 
@@ -83,53 +106,67 @@ class ClusterSummaryTest {
         return Optional.of(JsonNodeFactory.instance.arrayNode().addAll(List.of(records)));
     }
 
-    private static ClusterSummary of(Optional<JsonNode> registered, Optional<JsonNode> shards, ObjectNode... nodes) {
-        return ClusterSummary.of(new ClusterLook(List.of(nodes), registered, shards));
+    private static StatusSummary of(Optional<JsonNode> registered, Optional<JsonNode> shards, ObjectNode... nodes) {
+        Map<String, NodeStatus> answers = new HashMap<>();
+        List<Census.Silent> silent = new ArrayList<>();
+        for (ObjectNode node : nodes) {
+            if (node.has("error")) {
+                silent.add(AdminJson.read(node, Census.Silent.class));
+            } else {
+                answers.put("seed" + answers.size(), AdminJson.read(node, NodeStatus.class));
+            }
+        }
+        Census census = new Census(
+                answers,
+                silent,
+                registered.map(list -> List.of(AdminJson.read(list, NodeRecord[].class))),
+                shards.map(list -> List.of(AdminJson.read(list, ShardRecord[].class))));
+        return new StatusSummary(census, ClusterStatus.of(census));
     }
 
     @Test
     void aSecondSideUnderOneNameIsNotHealthy() {
-        for (int generation : List.of(1, 2)) {
-            ClusterSummary summary = of(
+        for (int generation : List.of(2, 3)) {
+            StatusSummary summary = of(
                     registered(1, 2),
                     shards(record("orders", "ACTIVE", 2)),
                     up(1, replica("orders", 1, 1).<ObjectNode>set("peers", peers(1))),
                     up(2, replica("orders", 2, 2).put("generation", generation).<ObjectNode>set("peers", peers(2))));
 
-            assertThat(summary.text()).contains("degraded", "orders is served by two sides, n1 (generation 1) and n2");
+            assertThat(summary.text()).contains("degraded", "orders is served by two sides, n1 (generation 2) and n2");
         }
     }
 
     @Test
     void whereAllAnswerAndAreWellItIsHealthy() {
-        ClusterSummary summary = of(
+        StatusSummary summary = of(
                 registered(1, 2, 3),
                 shards(record("orders", "ACTIVE", 1, 2, 3)),
                 up(1, replica("orders", 1, 2)),
                 up(2, replica("orders", 2, 2)),
                 up(3, replica("orders", 3, 2)));
-        assertThat(summary.text()).isEqualTo("cluster c-1: healthy, 3 of 3 nodes up, 1 of 1 shard healthy");
-        assertThat(summary.state().code()).isEqualTo(ExitCode.OK);
+        assertThat(summary.text()).isEqualTo("cluster " + ID + ": healthy, 3 of 3 nodes up, 1 of 1 shard healthy");
+        assertThat(summary.exitCode()).isEqualTo(ExitCode.OK);
     }
 
     @Test
     void aNodeThatIsDownDegradesAndIsNamedAndSoAreTheShardsThatCouldNotBearAnother() {
-        ClusterSummary summary = of(
+        StatusSummary summary = of(
                 registered(1, 2, 3),
                 shards(record("orders", "ACTIVE", 1, 2, 3)),
                 up(1, replica("orders", 1, 2)),
                 up(2, replica("orders", 2, 2)),
                 down(3));
         assertThat(summary.text())
-                .isEqualTo("cluster c-1: degraded, 2 of 3 nodes up, 0 of 1 shard healthy: n3 does not answer; "
+                .isEqualTo("cluster " + ID + ": degraded, 2 of 3 nodes up, 0 of 1 shard healthy: n3 does not answer; "
                         + "all shards serve, but not if one more voter is lost: orders");
-        assertThat(summary.state().code()).isEqualTo(ExitCode.PARTLY);
-        assertThat(summary.names()).containsEntry(address(3), "n3");
+        assertThat(summary.exitCode()).isEqualTo(ExitCode.PARTLY);
+        assertThat(summary.status().nodes().get(2).address()).isEqualTo(address(3));
     }
 
     @Test
     void withoutTheMetadataNodesAreNamedByTheShardsThatTheyAreMembersOf() {
-        ClusterSummary summary = of(
+        StatusSummary summary = of(
                 Optional.empty(),
                 Optional.empty(),
                 up(1, replica("orders", 1, 2)),
@@ -137,44 +174,44 @@ class ClusterSummaryTest {
                 down(3),
                 down(9));
         assertThat(summary.problems()).first().isEqualTo("127.0.0.1:7009, n3 do not answer");
-        assertThat(summary.nodesKnown()).isEqualTo(4);
+        assertThat(summary.status().nodes().size()).isEqualTo(4);
     }
 
     @Test
     void withoutAMajorityItIsDown() {
-        ClusterSummary summary =
+        StatusSummary summary =
                 of(Optional.empty(), Optional.empty(), up(1, replica("orders", 1, 0)), down(2), down(3));
-        assertThat(summary.state()).isEqualTo(State.DOWN);
+        assertThat(summary.state()).isEqualTo("down");
         assertThat(summary.problems())
                 .containsExactly("n2, n3 do not answer", "orders: " + ShardCondition.NO_LEADER, NO_METADATA);
         summary = of(Optional.empty(), Optional.empty(), up(1, replica("orders", 1, 1)), down(2), down(3));
-        assertThat(summary.state().code()).as("a leader that has not noticed").isEqualTo(ExitCode.UNAVAILABLE);
+        assertThat(summary.exitCode()).as("a leader that has not noticed").isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(summary.problems()).contains("orders: " + ShardCondition.NO_MAJORITY);
     }
 
     @Test
     void aShardOnADeadNodeAloneIsSeenByTheMetadata() {
-        ClusterSummary summary = of(
+        StatusSummary summary = of(
                 registered(1, 4),
                 shards(record("late", "ACTIVE", 4), record("going", "REMOVING", 4), record("young", "CREATING", 4)),
                 up(1),
                 down(4));
-        assertThat(summary.state()).isEqualTo(State.DOWN);
+        assertThat(summary.state()).isEqualTo("down");
         assertThat(summary.problems())
                 .containsExactly("n4 does not answer", "young: being created", "late: " + ShardCondition.NO_LEADER);
-        assertThat(summary.shardsKnown()).isEqualTo(2);
+        assertThat(summary.shards().count()).isEqualTo(2);
     }
 
     @Test
     void problemsOfReplicasAreToldAndALeaderWithOneStopsItsShard() {
         ObjectNode ill = replica("orders", 3, 2).put("problem", "disk full");
-        ClusterSummary summary = of(
+        StatusSummary summary = of(
                 registered(1, 2, 3),
                 shards(record("orders", "ACTIVE", 1, 2, 3)),
                 up(1, replica("orders", 1, 2)),
                 up(2, replica("orders", 2, 2)),
                 up(3, ill));
-        assertThat(summary.state()).isEqualTo(State.DEGRADED);
+        assertThat(summary.state()).isEqualTo("degraded");
         assertThat(summary.problems()).first().isEqualTo("orders on n3: disk full");
         summary = of(
                 registered(1, 2, 3),
@@ -182,7 +219,7 @@ class ClusterSummaryTest {
                 up(1, replica("orders", 1, 3)),
                 up(2, replica("orders", 2, 3)),
                 up(3, replica("orders", 3, 3).put("problem", "disk full")));
-        assertThat(summary.state()).isEqualTo(State.DOWN);
+        assertThat(summary.state()).isEqualTo("down");
         assertThat(summary.problems())
                 .containsExactly("orders: " + ShardCondition.ILL_LEADER, "orders on n3: disk full");
     }
@@ -190,13 +227,13 @@ class ClusterSummaryTest {
     @Test
     void aLeaderThatCannotSendACheckpointDegradesItsShardButDoesNotStopIt() {
         String problem = "the checkpoint transfer to n3 failed 3 times in a row and is retried: its disk is full";
-        ClusterSummary summary = of(
+        StatusSummary summary = of(
                 registered(1, 2, 3),
                 shards(record("orders", "ACTIVE", 1, 2, 3)),
                 up(1, replica("orders", 1, 2)),
                 up(2, replica("orders", 2, 2).put("problem", problem)),
                 up(3, replica("orders", 3, 2).put("problem", "disk full")));
-        assertThat(summary.state()).isEqualTo(State.DEGRADED);
+        assertThat(summary.state()).isEqualTo("degraded");
         assertThat(summary.text()).contains(problem, "all shards serve, but not if one more voter is lost: orders");
     }
 
@@ -204,13 +241,13 @@ class ClusterSummaryTest {
     @Test
     void aReplicaThatIsFarBehindIsToldAndCountsForNothingWhereAnotherIsLost() {
         ObjectNode behind = replica("orders", 3, 2).put("appliedIndex", 20).put("committedIndex", 1021);
-        ClusterSummary summary = of(
+        StatusSummary summary = of(
                 registered(1, 2, 3),
                 shards(record("orders", "ACTIVE", 1, 2, 3)),
                 up(1, replica("orders", 1, 2).put("appliedIndex", 1021).put("committedIndex", 1021)),
                 up(2, replica("orders", 2, 2).put("appliedIndex", 1021).put("committedIndex", 1021)),
                 up(3, behind));
-        assertThat(summary.state()).isEqualTo(State.DEGRADED);
+        assertThat(summary.state()).isEqualTo("degraded");
         assertThat(summary.problems())
                 .containsExactly(
                         "orders on n3: 1001 entries behind",
@@ -223,13 +260,13 @@ class ClusterSummaryTest {
                                 up(2, replica("orders", 2, 2)),
                                 up(3, behind))
                         .state())
-                .isEqualTo(State.HEALTHY);
+                .isEqualTo("healthy");
     }
 
     @Test
     void aMemberWithoutItsReplicaIsAProblemAndAnEarlierLifeIsNoReplica() {
-        ObjectNode former = replica("orders", 3, 3).put("generation", 0);
-        ClusterSummary summary = of(
+        ObjectNode former = replica("orders", 3, 3).put("generation", 1);
+        StatusSummary summary = of(
                 registered(1, 2, 3),
                 shards(record("orders", "ACTIVE", 1, 2, 3)),
                 up(1, replica("orders", 1, 2)),
@@ -241,47 +278,52 @@ class ClusterSummaryTest {
     @Test
     void whoIsInAnotherClusterOrLostItsDiskIsTold() {
         ObjectNode wiped = up(3).put("cluster", (String) null);
-        ClusterSummary summary = of(
-                registered(1, 3), shards(record("orders", "ACTIVE")), up(1), up(2).put("cluster", "c-2"), wiped, up(1));
+        StatusSummary summary = of(
+                registered(1, 3),
+                shards(record("orders", "ACTIVE", 1)),
+                up(1),
+                up(2).put("cluster", OTHER),
+                wiped,
+                up(1));
         assertThat(summary.problems())
                 .contains(
-                        "n2 at 127.0.0.1:7002 is part of another cluster, c-2",
+                        "n2 at 127.0.0.1:7002 is part of another cluster, " + OTHER,
                         "n3 at 127.0.0.1:7003 has lost its disk, and is no part of the cluster any more")
                 .noneMatch(problem -> problem.contains("does not answer"));
-        assertThat(summary.nodesUp()).isEqualTo(1);
+        assertThat(summary.status().nodesUp()).isEqualTo(1);
     }
 
     @Test
     void withoutTheMetadataItIsNotHealthyHoweverWellTheRestIs() {
-        ClusterSummary alone = of(Optional.empty(), Optional.empty(), up(4));
-        assertThat(alone.state()).isEqualTo(State.DOWN);
+        StatusSummary alone = of(Optional.empty(), Optional.empty(), up(4));
+        assertThat(alone.state()).isEqualTo("down");
         assertThat(alone.problems()).containsExactly(NO_METADATA);
 
-        ClusterSummary halfRead = of(
+        StatusSummary halfRead = of(
                 registered(1, 2, 3),
                 Optional.empty(),
                 up(1, replica("meta", 1, 2)),
                 up(2, replica("meta", 2, 2)),
                 up(3, replica("meta", 3, 2)));
-        assertThat(halfRead.state()).isEqualTo(State.DOWN);
+        assertThat(halfRead.state()).isEqualTo("down");
         assertThat(halfRead.problems()).containsExactly("the cluster's metadata cannot be read");
     }
 
     @Test
     void aNodeThatIsOutOfServiceIsNotUpAndIsAProblemWhileItIsRegistered() {
-        ClusterSummary failed = of(registered(1, 2), shards(), up(1), up(2).put("problem", "read-only disk"));
-        assertThat(failed.state()).isEqualTo(State.DEGRADED);
+        StatusSummary failed = of(registered(1, 2), shards(), up(1), up(2).put("problem", "read-only disk"));
+        assertThat(failed.state()).isEqualTo("degraded");
         assertThat(failed.problems()).first().isEqualTo("n2 at 127.0.0.1:7002 serves nothing: read-only disk");
 
-        ClusterSummary removed = of(registered(1), shards(), up(1), up(2).put("dismissed", "it was removed"));
-        assertThat(removed.text()).startsWith("cluster c-1: healthy, 1 of 1 node up");
+        StatusSummary removed = of(registered(1), shards(), up(1), up(2).put("dismissed", "it was removed"));
+        assertThat(removed.text()).startsWith("cluster " + ID + ": healthy, 1 of 1 node up");
     }
 
     @Test
     void anAddressThatIsNoNodesIsNotCounted() {
-        ClusterSummary summary = of(registered(1), shards(), up(1), down(9));
-        assertThat(summary.state()).isEqualTo(State.HEALTHY);
-        assertThat(summary.nodesKnown()).isEqualTo(1);
+        StatusSummary summary = of(registered(1), shards(), up(1), down(9));
+        assertThat(summary.state()).isEqualTo("healthy");
+        assertThat(summary.status().nodes().size()).isEqualTo(1);
     }
 
     @Test
@@ -290,5 +332,80 @@ class ClusterSummaryTest {
                         .text())
                 .isEqualTo("not initialised");
         assertThat(of(Optional.empty(), Optional.empty(), down(1)).text()).isEqualTo("down: no node answers");
+    }
+
+    /** Judges a healthy cluster after a change to the status of n3, which leads. */
+    private static StatusSummary with(String pointer, String fields) throws IOException {
+        ObjectNode third = up(3, replica("orders", 3, 3));
+        third.withObject(pointer)
+                .setAll((ObjectNode) new ObjectMapper().readTree(("{" + fields + "}").replace('`', '"')));
+        return of(
+                registered(1, 2, 3),
+                shards(record("orders", "ACTIVE", 1, 2, 3)),
+                up(1, replica("orders", 1, 3)),
+                up(2, replica("orders", 2, 3)),
+                third);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''        | `accessProblem`:`x`                                      | 7 | access_file_rejected
+            ''        | `stale`:[`x`]                                            | 7 | stale_state
+            ''        | `lapses`:[{`shard`:`orders`,`kind`:`archive`,`text`:`x`}] | 7 | archive_stopped
+            ''        | `lapses`:[{`shard`:`orders`,`kind`:`standby`,`text`:`x`}] | 7 | standby_stopped
+            ''        | `lapses`:[{`shard`:`orders`,`kind`:`arbiter`,`text`:`x`}] | 7 | arbiter_problem
+            ''        | `address`:`moved:1`                                      | 7 | node_moved
+            ''        | `dismissed`:`x`                                          | 5 | shard_down node_not_serving
+            ''        | `shards`:[],`unopened`:{`orders`:`x`}                    | 5 | shard_down replica_missing replica_unopened
+            /shards/0 | `superseded`:true                                        | 5 | shard_down replica_missing
+            /shards/0 | `fenced`:true                                            | 5 | primary_fenced
+            /shards/0 | `committedIndex`:1001                                    | 7 | replica_behind shard_at_risk
+            /shards/0 | `problem`:`warning: x`                                   | 7 | replica_problem
+            /shards/0 | `problem`:`warning: its log has forked from that of n1`  | 7 | replica_diverged
+            """)
+    void eachFaultHasItsCodeAndIsInTheFirstLine(String pointer, String fields, int exit, String codes)
+            throws IOException {
+        StatusSummary summary = with(pointer, fields);
+        assertThat(summary.status().findings())
+                .extracting(finding -> finding.code().toString())
+                .containsExactly(codes.split(" "));
+        assertThat(summary.exitCode().status()).isEqualTo(exit);
+        assertThat(summary.text()).contains(summary.status().findings().get(0).message());
+    }
+
+    @Test
+    void aReplicaThatWasSetAsideForADifferenceHasDiverged() throws IOException {
+        String kept = "{`id`:`a-0000000a`,`node`:`n3`,`reason`:`it differs from the other replicas: x`,`unread`:``,"
+                + "`shard`:{`name`:`orders`,`engine`:`raft`,`application`:`kv`}}";
+        assertThat(with("", "`shards`:[],`setAside`:[" + kept + "]").status().findings())
+                .extracting(Finding::code)
+                .containsExactly(Code.SHARD_DOWN, Code.REPLICA_DIVERGED, Code.REPLICA_SET_ASIDE);
+    }
+
+    @Test
+    void theMonitorsSuspicionsAreListedButLeaveTheExitCode() throws IOException {
+        String seen = "{`node`:`n1`,`peer`:`n1" + LIFE + "`,`state`:`DEGRADED`,`cause`:`PROBLEM`,`reason`:`slow`";
+        String view = "`observer`:`n3`,`nodes`:[" + seen + "}],`replicas`:[" + seen + ",`shard`:`orders`}]";
+        StatusSummary summary = with("/health", view);
+        assertThat(summary.status().findings())
+                .containsExactly(
+                        new Finding(Code.NODE_SUSPECT, "n1", "", "n1: slow"),
+                        new Finding(Code.REPLICA_SUSPECT, "n1", "orders", "orders on n1: slow"));
+        assertThat(summary.exitCode()).isEqualTo(ExitCode.OK);
+        assertThat(with("/health", view.replace("dead", "0000")).status().findings())
+                .as("of an earlier incarnation")
+                .isEmpty();
+    }
+
+    @Test
+    void theManualListsExactlyTheCodesWithTheirSeveritiesAndNextSteps() throws IOException {
+        String manual = Files.readString(Path.of("..", "docs", "MONITORING.md")).replace('`', '\'');
+        assertThat(Pattern.compile("'[a-z_]+' \\| (critical|warning|notice) \\| [^|]*")
+                        .matcher(manual)
+                        .results()
+                        .map(row -> row.group().strip()))
+                .containsExactlyElementsOf(Stream.of(Code.values())
+                        .map(code -> "'" + code + "' | " + code.severity + " | " + code.nextStep)
+                        .toList());
     }
 }

@@ -1,0 +1,103 @@
+package io.quorate.cli.command.cluster;
+
+import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
+import io.quorate.statemachine.cluster.verdict.Finding;
+import io.quorate.statemachine.cluster.verdict.Finding.Code;
+import io.quorate.statemachine.cluster.verdict.ShardCondition;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Condenses the findings into the first line of {@code status}, whose wording scripts rely on. */
+record StatusSummary(Census census, ClusterStatus status) {
+    private static final int NAMED = 4;
+
+    ExitCode exitCode() {
+        return switch (status.state(Finding.Severity.WARNING)) {
+            case HEALTHY -> ExitCode.OK;
+            case DEGRADED -> ExitCode.PARTLY;
+            case DOWN -> ExitCode.UNAVAILABLE;
+        };
+    }
+
+    /** As in JSON. */
+    String state() {
+        return messages(Code.NO_CLUSTER).isEmpty()
+                ? status.state(Finding.Severity.WARNING).name().toLowerCase(Locale.ROOT)
+                : "not-initialised";
+    }
+
+    Stream<ShardCondition> shards() {
+        return status.shards().stream().filter(shard -> shard.lifecycle() != ShardRecord.State.REMOVING);
+    }
+
+    long shardsHealthy() {
+        return shards().filter(ShardCondition::isWhole).count();
+    }
+
+    String text() {
+        String how = state().replace('-', ' ');
+        String counts =
+                ", " + status.nodesUp() + " of " + Amount.of(status.nodes().size(), "node", "nodes") + " up, "
+                        + shardsHealthy() + " of " + Amount.of(shards().count(), "shard", "shards") + " healthy";
+        return status.cluster().map(id -> "cluster " + id + ": " + how + counts).orElse(how)
+                + (problems().isEmpty() ? "" : ": " + String.join("; ", problems()));
+    }
+
+    List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        List<String> silent = findings(Code.NODE_DOWN).map(Finding::node).toList();
+        problems.add(some(silent, silent.size() == 1 ? " does not answer" : " do not answer"));
+        problems.addAll(messages(Code.NODE_NOT_SERVING));
+        problems.add(some(messages(Code.ACCESS_FILE_REJECTED), ""));
+        problems.add(some(messages(Code.STANDBY_STOPPED, Code.ARCHIVE_STOPPED, Code.ARBITER_PROBLEM), ""));
+        SetAsideReplica.finding(census.setAside()).ifPresent(problems::add);
+        problems.addAll(messages(Code.STALE_STATE));
+        problems.add(
+                some(
+                        messages(Code.NODE_MOVED),
+                        ", and not all nodes know it (if that lasts, list the new addresses in 'seeds', and upgrade older nodes)"));
+        findings(Code.SHARD_DOWN, Code.PRIMARY_FENCED, Code.SHARD_CREATING)
+                .collect(Collectors.groupingBy(
+                        finding -> finding.message().substring(finding.shard().length()),
+                        TreeMap::new,
+                        Collectors.mapping(Finding::shard, Collectors.toList())))
+                .forEach((reason, shards) -> problems.add(some(shards, reason)));
+        problems.add(some(
+                messages(Code.REPLICA_DIVERGED, Code.REPLICA_MISSING, Code.REPLICA_PROBLEM, Code.REPLICA_BEHIND), ""));
+        problems.addAll(messages(Code.TWO_SIDES));
+        problems.add(some(messages(Code.REPLICA_UNOPENED), ""));
+        problems.addAll(messages(Code.METADATA_UNAVAILABLE));
+        if (exitCode() == ExitCode.PARTLY) {
+            String atRisk =
+                    some(findings(Code.SHARD_AT_RISK).map(Finding::shard).toList(), "");
+            problems.add(
+                    "all shards serve" + (atRisk.isEmpty() ? "" : ", but not if one more voter is lost: " + atRisk));
+        }
+        problems.removeIf(String::isEmpty);
+        return problems;
+    }
+
+    List<String> messages(Code... codes) {
+        return findings(codes).map(Finding::message).sorted().toList();
+    }
+
+    private Stream<Finding> findings(Code... codes) {
+        return status.findings().stream().filter(finding -> List.of(codes).contains(finding.code()));
+    }
+
+    /** Joins the first few items; empty if there are none. */
+    private static String some(List<String> items, String suffix) {
+        int more = items.size() - NAMED;
+        String first = String.join(", ", items.subList(0, Math.min(NAMED, items.size())));
+        return items.isEmpty() ? "" : first + (more > 0 ? " and " + more + " more" : "") + suffix;
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorate.statemachine.cluster.verdict;
+
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.ShardId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The verdict on a cluster. Its nodes and shards are those that the metadata lists, or without that those that the nodes name.
+ *
+ * @param cluster empty if no node that answers is part of one
+ * @param monitor the view of the metadata's leader, on which failover acts, or the next best
+ * @param findings the worst first
+ */
+public record ClusterStatus(
+        Optional<ClusterId> cluster,
+        List<Node> nodes,
+        List<ShardCondition> shards,
+        Optional<NodeStatus.Monitor> monitor,
+        List<Finding> findings) {
+    /** Of a cluster or a shard. A degraded one takes writes. */
+    public enum State {
+        HEALTHY,
+        DEGRADED,
+        DOWN
+    }
+
+    /** A node of the cluster, with the {@code failure} that keeps it from serving and the monitor's {@code suspicion}. */
+    public record Node(
+            String name, String address, String zone, Optional<String> failure, Optional<Observation> suspicion) {}
+
+    /** Judges a census whose lists, if any, come from the metadata's leader. */
+    public static ClusterStatus of(Census census) {
+        return new ClusterJudge(
+                        census,
+                        census.registered().isPresent() && census.shards().isPresent())
+                .judge();
+    }
+
+    /** Judges a census whose lists come from any replica of the metadata. They count as current while its leader answers. */
+    public static ClusterStatus ofCopiedLists(Census census) {
+        return new ClusterJudge(census, census.nodes().stream().anyMatch(ClusterJudge::leadsMetadata)).judge();
+    }
+
+    /** Returns the state by the findings of at least this severity. */
+    public State state(Finding.Severity least) {
+        return findings.stream()
+                .map(finding -> finding.code().severity)
+                .findFirst()
+                .filter(worst -> worst.compareTo(least) <= 0)
+                .map(worst -> worst == Finding.Severity.CRITICAL ? State.DOWN : State.DEGRADED)
+                .orElse(State.HEALTHY);
+    }
+
+    public long nodesUp() {
+        return nodes.stream().filter(node -> node.failure().isEmpty()).count();
+    }
+
+    public Optional<ReplicaStatus> metadataLeader() {
+        return shards.stream()
+                .filter(shard -> shard.name().equals(ShardId.METADATA.value()))
+                .findFirst()
+                .flatMap(ShardCondition::leader);
+    }
+}

@@ -1,0 +1,80 @@
+package io.quorate.statemachine.cluster.verdict;
+
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import java.util.Locale;
+
+/**
+ * Something that is wrong with a cluster.
+ *
+ * @param node its name, or its address if nothing names it; empty if the finding is not about one node, and likewise {@code shard}
+ */
+public record Finding(Code code, String node, String shard, String message) {
+    /** The worst first. */
+    public enum Severity {
+        /** The cluster is down. */
+        CRITICAL,
+        /** The cluster is degraded. */
+        WARNING,
+        /** The health monitor's opinion, which lags behind events and does not affect the exit code of {@code status}. */
+        NOTICE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The kinds, the worst first. Their names are stable, and docs/MONITORING.md explains them. */
+    public enum Code {
+        NO_CLUSTER(Severity.CRITICAL, "Run 'quorate init'."),
+        METADATA_UNAVAILABLE(Severity.CRITICAL, "Check the addresses, and start a majority of the voters of meta."),
+        SHARD_DOWN(
+                Severity.CRITICAL, "Start or repair its nodes; if a majority is lost, see 'quorate recover --help'."),
+        PRIMARY_FENCED(Severity.CRITICAL, "Run 'quorate standby arbiter status'."),
+        NODE_DOWN(Severity.WARNING, "Start the node, or replace it with 'quorate peers replace'."),
+        NODE_NOT_SERVING(Severity.WARNING, "Restart the node on its own data directory, or replace it."),
+        NODE_MOVED(Severity.WARNING, "If it lasts, list the new address in 'seeds', and upgrade older nodes."),
+        ACCESS_FILE_REJECTED(Severity.WARNING, "Correct the file; the node's log names each mistake."),
+        TWO_SIDES(Severity.WARNING, "Let the nodes reach each other, or stop the outdated one."),
+        STALE_STATE(Severity.WARNING, "If it lasts, follow the message, and keep the node's data directory."),
+        REPLICA_DIVERGED(Severity.WARNING, "Run 'quorate verify', then rebuild the replica that differs."),
+        REPLICA_SET_ASIDE(Severity.WARNING, "Save its writes with 'quorate salvage read', then discard it."),
+        REPLICA_MISSING(Severity.WARNING, "If it lasts, remove the member and add it again."),
+        REPLICA_UNOPENED(Severity.WARNING, "Remove the cause on that node."),
+        REPLICA_PROBLEM(Severity.WARNING, "Read the node's log, and check its disk and network."),
+        REPLICA_BEHIND(Severity.WARNING, "Let it catch up before you stop another node."),
+        STANDBY_STOPPED(Severity.WARNING, "Run 'quorate standby list'."),
+        ARCHIVE_STOPPED(Severity.WARNING, "Repair the archive's storage or slot, or start it again at the primary."),
+        ARBITER_PROBLEM(Severity.WARNING, "Run 'quorate standby arbiter status'."),
+        SHARD_CREATING(Severity.WARNING, "If it lasts, start its nodes or remove the shard."),
+        SHARD_AT_RISK(Severity.WARNING, "Repair its other replicas before you stop another node."),
+        NODE_SUSPECT(Severity.NOTICE, "If it lasts, check the node's disk and network."),
+        REPLICA_SUSPECT(Severity.NOTICE, "If it lasts, read the node's log.");
+
+        public final Severity severity;
+        public final String nextStep;
+
+        Code(Severity severity, String nextStep) {
+            this.severity = severity;
+            this.nextStep = nextStep;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The JSON form, for both the command and HTTP. */
+    public record Json(
+            String code,
+            String severity,
+            @IfSet String node,
+            @IfSet String shard,
+            String message,
+            String nextStep) {}
+
+    public Json toJson() {
+        return new Json(code.toString(), code.severity.toString(), node, shard, message, code.nextStep);
+    }
+}

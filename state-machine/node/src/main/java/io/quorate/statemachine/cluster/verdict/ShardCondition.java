@@ -1,0 +1,118 @@
+package io.quorate.statemachine.cluster.verdict;
+
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.topology.Peer;
+import io.quorate.wal.log.LogStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How a shard is, by what its replicas say of themselves.
+ *
+ * @param replicas those of its newest generation
+ */
+public record ShardCondition(
+        String name, Optional<ShardRecord> listed, List<ReplicaStatus> replicas, List<Member> members) {
+    public static final String NO_LEADER = "no leader that answers";
+    public static final String NO_MAJORITY = "fewer voters than a majority are well";
+    public static final String ILL_LEADER = "a leader with a problem";
+    public static final String FENCED = "no lease from its arbiter or its standby";
+    public static final String NO_REPLICA = "no replica that is well";
+
+    /** A member, with the health monitor's {@code suspicion} of its replica or else of its node. */
+    public record Member(
+            Peer peer, boolean nodeAnswers, Optional<ReplicaStatus> replica, Optional<Observation> suspicion) {
+        public String node() {
+            return peer.id().node().value();
+        }
+
+        /** Returns whether it takes part in commits. */
+        boolean works() {
+            return replica.isPresent()
+                    && replica.get().problem().map(ReplicaHealth::isWarning).orElse(true);
+        }
+
+        boolean isWell() {
+            return replica.isPresent() && complaint(replica.get()).isEmpty();
+        }
+    }
+
+    /** What is wrong with a replica, by what it says itself. */
+    public static Optional<String> complaint(ReplicaStatus replica) {
+        if (replica.problem().isPresent()) {
+            return replica.problem();
+        }
+        if (replica.leader().isEmpty() && !replica.isMultiMaster()) {
+            return Optional.of("no leader is known");
+        }
+        return isBehind(replica)
+                ? Optional.of(replica.committedIndex() - replica.appliedIndex() + " entries behind")
+                : Optional.empty();
+    }
+
+    public static boolean isBehind(ReplicaStatus replica) {
+        return replica.committedIndex() - replica.appliedIndex() > LogStatus.MAX_LAG_ENTRIES;
+    }
+
+    public ShardRecord.State lifecycle() {
+        return listed.map(ShardRecord::state).orElse(ShardRecord.State.ACTIVE);
+    }
+
+    /** Returns the replica that leads in the newest epoch. */
+    public Optional<ReplicaStatus> leader() {
+        return replicas.stream().filter(ReplicaStatus::leads).max(Comparator.comparingLong(ReplicaStatus::epoch));
+    }
+
+    /** Returns why it takes no writes, if that is so. */
+    public Optional<String> stoppedBy() {
+        long working = voters().filter(Member::works).count();
+        if (isMultiMaster()) {
+            return working > 0 ? Optional.empty() : Optional.of(NO_REPLICA);
+        }
+        if (leader().isEmpty()) {
+            return Optional.of(NO_LEADER);
+        }
+        if (working < majority()) {
+            return Optional.of(NO_MAJORITY);
+        }
+        if (members.stream()
+                .noneMatch(
+                        member -> member.works() && member.replica.orElseThrow().leads())) {
+            return Optional.of(ILL_LEADER);
+        }
+        return replicas.stream()
+                        .anyMatch(replica -> replica.leads() && replica.fenced().orElse(false))
+                ? Optional.of(FENCED)
+                : Optional.empty();
+    }
+
+    /** Returns whether it serves, and all of its members are well, know the leader and are caught up. */
+    public boolean isWhole() {
+        return stoppedBy().isEmpty() && members.stream().allMatch(Member::isWell);
+    }
+
+    /** Returns whether it has no voter to spare. One that is far behind is of no help to a majority. */
+    boolean isAtLimit() {
+        Stream<ReplicaStatus> working = voters().filter(Member::works).map(member -> member.replica.orElseThrow());
+        return isMultiMaster()
+                ? working.count() == 1
+                : working.filter(replica -> !isBehind(replica)).count() <= majority();
+    }
+
+    private boolean isMultiMaster() {
+        return replicas.stream().anyMatch(ReplicaStatus::isMultiMaster);
+    }
+
+    private Stream<Member> voters() {
+        return members.stream().filter(member -> member.peer.role().votes());
+    }
+
+    private long majority() {
+        return voters().count() / 2 + 1;
+    }
+}
