@@ -1,9 +1,10 @@
 package io.quorate.failover;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.arbiter.core.GuardStage;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -12,7 +13,6 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,11 +41,9 @@ public final class ArbiterAdmin {
      */
     public ArbiterStatus set(ShardId primary, ArbiterSettings settings) {
         long deadline = calls.deadline();
-        ObjectNode arguments = about(primary)
-                .put("arbiterShard", settings.shard().value())
-                .put("slot", settings.slot())
-                .put("promoteAfterMillis", settings.promoteAfter().toMillis());
-        settings.addresses().forEach(arguments.putArray("addresses")::add);
+        long millis = settings.promoteAfter().toMillis();
+        ArbiterProtocol.Setup arguments =
+                new ArbiterProtocol.Setup(primary, settings.shard(), settings.slot(), millis, settings.addresses());
         calls.onLeader(primary, ArbiterProtocol.SET, arguments, deadline);
         return Attempts.settled(
                         deadline,
@@ -58,32 +56,28 @@ public final class ArbiterAdmin {
 
     /** Returns the state of a primary or a standby; empty if it has no arbiter. */
     public Optional<ArbiterStatus> status(ShardId shard) {
-        JsonNode answer =
-                calls.onLeader(shard, ArbiterProtocol.STATUS, about(shard).put("dryRun", true), calls.deadline());
-        if (!answer.has("stage")) {
-            return Optional.empty();
-        }
-        ArbiterSettings settings = new ArbiterSettings(
-                texts(answer.path("addresses")),
-                new ShardId(answer.path("arbiterShard").asText()),
-                answer.path("slot").asText(),
-                Duration.ofMillis(answer.path("promoteAfterMillis").asLong()));
-        return Optional.of(new ArbiterStatus(
-                state(answer),
-                settings,
-                Duration.ofMillis(answer.path("silenceMillis").asLong()),
-                answer.path("lagEntries").asLong(),
-                texts(answer.path("problems"))));
+        ArbiterProtocol.Status answer = calls.onLeader(ArbiterProtocol.STATUS, new ArbiterProtocol.Query(shard, true));
+        return answer.stage()
+                .map(stage -> new ArbiterStatus(
+                        state(stage, answer),
+                        new ArbiterSettings(
+                                answer.addresses().orElseThrow(),
+                                answer.arbiterShard().orElseThrow(),
+                                answer.slot().orElseThrow(),
+                                answer.promoteAfterMillis().orElseThrow()),
+                        answer.silenceMillis().orElse(Duration.ZERO),
+                        answer.lagEntries().orElse(0L),
+                        answer.problems().orElse(List.of())));
     }
 
     /** Removes the arbiter, at either side; the other side follows. A primary needs an answer from its standby or from its arbiter. */
     public void remove(ShardId shard) {
-        calls.onLeader(shard, ArbiterProtocol.REMOVE, about(shard), calls.deadline());
+        calls.onLeader(ArbiterProtocol.REMOVE, new ArbiterProtocol.Remove(shard, false));
     }
 
     /** As {@link #remove}, but a primary needs no answer. If its standby was or will be promoted, both sides take writes. */
     public void forceRemove(ShardId shard) {
-        calls.onLeader(shard, ArbiterProtocol.REMOVE, about(shard).put("force", true), calls.deadline());
+        calls.onLeader(ArbiterProtocol.REMOVE, new ArbiterProtocol.Remove(shard, true));
     }
 
     /**
@@ -94,7 +88,7 @@ public final class ArbiterAdmin {
      */
     public Lsn promote(ShardId standby) {
         long deadline = calls.deadline();
-        calls.onLeader(standby, ArbiterProtocol.TAKE_OVER, about(standby), deadline);
+        calls.onLeader(standby, ArbiterProtocol.TAKE_OVER, new LogOps.Of(standby), deadline);
         calls.eventually(deadline, "the end of the primary's lease", () -> {
             if (status(standby)
                     .filter(status -> status.state() == ArbiterStatus.State.PROMOTING)
@@ -102,29 +96,18 @@ public final class ArbiterAdmin {
                 throw new AdminException(
                         "INDETERMINATE", "standby " + standby + " will be promoted once its primary's lease has ended");
             }
-            return ClusterCalls.none();
+            return EMPTY;
         });
-        return new Lsn(admin.promoteStandby(standby).path("lsn").asLong() - 1);
+        return new Lsn(admin.typed().promoteStandby(standby).lsn() - 1);
     }
 
-    private static ArbiterStatus.State state(JsonNode answer) {
-        GuardStage stage = GuardStage.valueOf(answer.path("stage").asText());
+    private static ArbiterStatus.State state(GuardStage stage, ArbiterProtocol.Status answer) {
         if (stage != GuardStage.PRIMARY) {
             return stage == GuardStage.WATCHING ? ArbiterStatus.State.WATCHING : ArbiterStatus.State.PROMOTING;
         }
-        if (answer.path("standby").asBoolean()) {
+        if (answer.standby().orElse(false)) {
             return ArbiterStatus.State.DEMOTED;
         }
-        return answer.path("fenced").asBoolean() ? ArbiterStatus.State.FENCED : ArbiterStatus.State.LEASED;
-    }
-
-    private static ObjectNode about(ShardId shard) {
-        return ClusterCalls.none().put("shard", shard.value());
-    }
-
-    private static List<String> texts(JsonNode array) {
-        List<String> texts = new ArrayList<>();
-        array.forEach(element -> texts.add(element.asText()));
-        return texts;
+        return answer.fenced().orElse(false) ? ArbiterStatus.State.FENCED : ArbiterStatus.State.LEASED;
     }
 }

@@ -1,13 +1,12 @@
 package io.quorate.failover;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPlan;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -16,6 +15,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -51,13 +51,12 @@ public final class FailoverAdmin {
 
     /** Begins or ends maintenance of a registered node. */
     public FailoverPolicy setMaintenance(NodeId node, boolean on) {
-        return update(
-                policy -> policy.withMaintenance(node, on), ClusterCalls.none().put("node", node.value()));
+        return update(policy -> policy.withMaintenance(node, on), Optional.of(node));
     }
 
     /** Makes a registered node a spare, or an ordinary node again. */
     public FailoverPolicy setSpare(NodeId node, boolean on) {
-        return update(policy -> policy.withSpare(node, on), ClusterCalls.none().put("node", node.value()));
+        return update(policy -> policy.withSpare(node, on), Optional.of(node));
     }
 
     /**
@@ -67,18 +66,18 @@ public final class FailoverAdmin {
      *     preferred zone that has no node
      */
     public FailoverPolicy update(UnaryOperator<FailoverPolicy> change) {
-        return update(change, ClusterCalls.none());
+        return update(change, Optional.empty());
     }
 
-    private FailoverPolicy update(UnaryOperator<FailoverPolicy> change, ObjectNode arguments) {
+    private FailoverPolicy update(UnaryOperator<FailoverPolicy> change, Optional<NodeId> node) {
         long deadline = calls.deadline();
-        return FailoverJson.readPolicy(calls.eventually(deadline, "the change of the failover policy", () -> {
-            FailoverPolicy before = FailoverJson.readStatus(call(FailoverModule.STATUS, readOnly(), deadline))
+        return calls.eventually(deadline, "the change of the failover policy", () -> {
+            FailoverJson.Policy before = call(FailoverModule.STATUS, FailoverJson.Query.of(0), deadline)
                     .policy();
-            arguments.set("expected", FailoverJson.write(before));
-            arguments.set("policy", FailoverJson.write(change.apply(before)));
-            return call(FailoverModule.SET_POLICY, arguments, deadline);
-        }));
+            FailoverJson.Policy after = FailoverJson.write(change.apply(before.value()));
+            return call(FailoverModule.SET_POLICY, new FailoverJson.SetPolicy(node, before, after), deadline)
+                    .value();
+        });
     }
 
     public FailoverPolicy policy() {
@@ -87,12 +86,12 @@ public final class FailoverAdmin {
 
     /** Returns the policy, what the planner is doing, and what holds it back. */
     public FailoverStatus status() {
-        return FailoverJson.readStatus(read(FailoverModule.STATUS, readOnly()));
+        return read(FailoverModule.STATUS, FailoverJson.Query.of(0)).value();
     }
 
     /** Returns what the planner would do now if failover were enabled and the cluster not in maintenance. Changes nothing. */
     public FailoverPlan plan() {
-        return FailoverJson.readPlan(read(FailoverModule.PLAN, readOnly()));
+        return read(FailoverModule.PLAN, FailoverJson.Query.of(0)).value();
     }
 
     /** Returns the newest decisions, oldest first. The cluster keeps 250 moves of leaders and 250 other decisions. */
@@ -100,22 +99,16 @@ public final class FailoverAdmin {
         if (limit < 1) {
             throw new IllegalArgumentException("limit < 1: " + limit);
         }
-        return FailoverJson.readHistory(read(FailoverModule.HISTORY, readOnly().put("limit", limit)));
+        return read(FailoverModule.HISTORY, FailoverJson.Query.of(limit)).value();
     }
 
-    /** Returns arguments with which a call does not count towards {@link ClusterAdmin#mayHaveChanged}. */
-    private static ObjectNode readOnly() {
-        return ClusterCalls.none().put("dryRun", true);
-    }
-
-    private JsonNode read(String operation, ObjectNode arguments) {
+    private <Q, R> R read(AdminOperation<Q, R> operation, Q arguments) {
         long deadline = calls.deadline();
         return calls.eventually(deadline, "'" + operation + "'", () -> call(operation, arguments, deadline));
     }
 
-    private JsonNode call(String operation, ObjectNode arguments, long deadline) {
-        String leader =
-                calls.findLeader(ShardId.METADATA, List.of()).path("address").asText();
+    private <Q, R> R call(AdminOperation<Q, R> operation, Q arguments, long deadline) {
+        String leader = calls.locateLeader(ShardId.METADATA, List.of()).address();
         try {
             return calls.call(leader, operation, arguments, ClusterCalls.remaining(deadline));
         } catch (AdminException e) {

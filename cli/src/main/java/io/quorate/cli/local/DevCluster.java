@@ -68,7 +68,7 @@ public final class DevCluster {
         try (ClusterAdmin admin = new ClusterAdmin(addresses, Optional.empty(), START, step -> {})) {
             NodeModules.calls(admin).followProgress();
             admin.init(NODES);
-            admin.createShard(SHARD, "kv", List.of(), NODES, consensus);
+            admin.typed().createShard(SHARD, "kv", List.of(), NODES, consensus);
         }
         return new Started(
                 String.join(",", addresses),

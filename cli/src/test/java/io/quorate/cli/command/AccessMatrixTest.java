@@ -10,6 +10,9 @@ import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.kv.KvCommand;
@@ -119,7 +122,7 @@ class AccessMatrixTest {
     private static final class ServerProbe implements NodeModule {
         @Override
         public void start(ModuleContext context) {
-            context.serveRead("test.server", arguments -> {
+            context.serve(AdminOperation.read("test.server", Empty.class, Empty.class, Access.OPERATOR), arguments -> {
                 SERVER.complete(InternalServer.SERVER_CONTEXT_KEY.get());
                 return arguments;
             });

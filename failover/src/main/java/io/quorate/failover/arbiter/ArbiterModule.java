@@ -1,18 +1,22 @@
 package io.quorate.failover.arbiter;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
+import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
+import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.ArbiterRecord;
 import io.quorate.failover.arbiter.core.GuardStage;
+import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.TakeoverCore;
 import io.quorate.failover.arbiter.core.Vote;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.ShardRequest;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.ship.ShardGuard;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Lets a node take part in promotions with an arbiter, at any of the three sites. */
@@ -29,35 +33,30 @@ public final class ArbiterModule implements NodeModule {
         setup = new GuardSetup(node.cluster(), node.settings().tls());
         standby = new StandbyRequests(duties, node.settings().tls());
 
-        node.serveToReaders(ArbiterProtocol.STATUS, call -> status(led(call)));
-        node.serveChange(ArbiterProtocol.SET, call -> setup.set(led(call), call));
-        node.serveChange(
-                ArbiterProtocol.REMOVE,
-                call -> remove(led(call), call.path("force").asBoolean()));
-        node.serveChange(ArbiterProtocol.TAKE_OVER, call -> standby.takeOver(led(call)));
+        node.serve(ArbiterProtocol.STATUS, call -> status(led(call)));
+        node.serve(ArbiterProtocol.SET, call -> setup.set(led(call), call));
+        node.serve(ArbiterProtocol.REMOVE, call -> remove(led(call), call.force()));
+        node.serve(ArbiterProtocol.TAKE_OVER, call -> standby.takeOver(led(call)));
 
-        node.serveRead(ArbiterProtocol.STANDBY_POLL, call -> standby.poll(led(call), call));
-        node.serveChange(ArbiterProtocol.STANDBY_GUARD, call -> standby.guard(led(call), call));
-        node.serveChange(
+        node.serve(ArbiterProtocol.STANDBY_POLL, call -> standby.poll(led(call), call));
+        node.serve(ArbiterProtocol.STANDBY_GUARD, call -> standby.guard(led(call), call));
+        node.serve(
                 ArbiterProtocol.STANDBY_RELEASE,
-                call -> ArbiterProtocol.answer(standby.release(led(call), ArbiterProtocol.id(call))));
+                call -> new Voted(standby.release(led(call), call.id()), "", Optional.empty()));
 
-        // A heartbeat is served as a read, because one a second would flood the audit log.
-        node.serveRead(
+        node.serve(
                 ArbiterProtocol.RECORD_POLL,
-                call -> update(
-                        call,
-                        record -> ArbiterProtocol.beat(call).map(record::beat).orElse(record)));
-        node.serveChange(ArbiterProtocol.RECORD_CREATE, call -> update(call, ArbiterRecord::create));
-        node.serveChange(
+                call -> update(call, record -> call.beat().map(record::beat).orElse(record)));
+        node.serve(ArbiterProtocol.RECORD_CREATE, call -> update(call, ArbiterRecord::create));
+        node.serve(
                 ArbiterProtocol.RECORD_CLAIM,
-                call -> update(call, record -> record.claim(call.path("beats").asLong())));
-        node.serveChange(ArbiterProtocol.RECORD_RELEASE, call -> update(call, ArbiterRecord::release));
+                call -> update(call, record -> record.claim(call.beats().orElse(0L))));
+        node.serve(ArbiterProtocol.RECORD_RELEASE, call -> update(call, ArbiterRecord::release));
         duties.start();
     }
 
-    private GuardedShard led(JsonNode arguments) {
-        ShardId shard = new ShardId(DescriptorJson.text(arguments, "shard"));
+    private GuardedShard led(ShardRequest request) {
+        ShardId shard = request.shard();
         return node.shards()
                 .find(shard)
                 .map(GuardedShard::new)
@@ -65,11 +64,11 @@ public final class ArbiterModule implements NodeModule {
                 .orElseThrow(() -> new AdminException("NOT_LEADER", "this node does not lead shard " + shard));
     }
 
-    private JsonNode update(JsonNode arguments, UnaryOperator<ArbiterRecord> rule) {
-        return ArbiterStore.update(led(arguments).replica(), arguments, rule);
+    private Voted update(Ballot arguments, UnaryOperator<ArbiterRecord> rule) {
+        return ArbiterStore.update(led(arguments).replica(), arguments.id(), rule);
     }
 
-    private JsonNode remove(GuardedShard shard, boolean force) {
+    private Empty remove(GuardedShard shard, boolean force) {
         shard.confirmedTerms().ifPresent(terms -> {
             if (terms.stage() == GuardStage.PRIMARY) {
                 setup.remove(shard, terms, force);
@@ -78,29 +77,24 @@ public final class ArbiterModule implements NodeModule {
             }
         });
         shard.swap(shard.guardWithoutTerms(), ShardGuard.ABSENT);
-        return ClusterCalls.none();
+        return EMPTY;
     }
 
-    private JsonNode status(GuardedShard shard) {
-        ObjectNode answer = ClusterCalls.none();
-        shard.confirmedTerms()
-                .filter(terms -> terms.stage() != GuardStage.RELEASED)
-                .ifPresent(terms -> {
-                    answer.put("stage", terms.stage().name())
-                            .put("fenced", shard.fencing().isFenced())
-                            .put("standby", shard.standing().standby())
-                            .put("arbiterShard", terms.arbiter().shard().value())
-                            .put("slot", terms.slot())
-                            .put("promoteAfterMillis", terms.promoteAfter().toMillis());
-                    terms.arbiter().addresses().forEach(answer.putArray("addresses")::add);
-                    duties.problems(shard, terms).forEach(answer.putArray("problems")::add);
-                    long applied = shard.replica().status().applied().value();
-                    duties.driver(shard, terms).ifPresent(driver -> answer.put(
-                                    "silenceMillis",
-                                    driver.ask(TakeoverCore::silence).toMillis())
-                            .put("lagEntries", Math.max(0, driver.ask(TakeoverCore::primaryLsn) - applied)));
-                });
-        return answer;
+    private ArbiterProtocol.Status status(GuardedShard shard) {
+        Optional<GuardTerms> terms = shard.confirmedTerms().filter(it -> it.stage() != GuardStage.RELEASED);
+        Optional<TakeoverDriver> driver = terms.flatMap(it -> duties.driver(shard, it));
+        long applied = shard.replica().status().applied().value();
+        return new ArbiterProtocol.Status(
+                terms.map(GuardTerms::stage),
+                terms.map(it -> shard.fencing().isFenced()),
+                terms.map(it -> shard.standing().standby()),
+                terms.map(it -> it.arbiter().shard()),
+                terms.map(GuardTerms::slot),
+                terms.map(GuardTerms::promoteAfter),
+                terms.map(it -> it.arbiter().addresses()),
+                terms.map(it -> duties.problems(shard, it)),
+                driver.map(it -> it.ask(TakeoverCore::silence)),
+                driver.map(it -> Math.max(0, it.ask(TakeoverCore::primaryLsn) - applied)));
     }
 
     @Override

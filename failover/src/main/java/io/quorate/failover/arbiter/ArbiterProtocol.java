@@ -1,84 +1,112 @@
 package io.quorate.failover.arbiter;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
+
+import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.PrimaryBeat;
+import io.quorate.failover.arbiter.core.RemoteShard;
 import io.quorate.failover.arbiter.core.Vote;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.ShardRequest;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
-import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /** The admin operations of this package. Each names a {@code shard} and goes to its leader. */
+@SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
 public final class ArbiterProtocol {
-    /** From an operator to the primary: {@code {addresses, arbiterShard, slot, promoteAfterMillis}}. */
-    public static final String SET = "arbiter.set";
-    /** From an operator to either side: {@code {force}}. */
-    public static final String REMOVE = "arbiter.remove";
+    /** From an operator to the primary. */
+    public static final AdminOperation<Setup, Empty> SET = change("arbiter.set", Setup.class, Empty.class);
     /** From an operator to either side. */
-    public static final String STATUS = "arbiter.status";
+    public static final AdminOperation<Remove, Empty> REMOVE = change("arbiter.remove", Remove.class, Empty.class);
+    /** From an operator to either side. */
+    public static final AdminOperation<Query, Status> STATUS =
+            read("arbiter.status", Query.class, Status.class, Access.STATUS);
     /** From an operator to the standby: claims the arbiter's vote although the primary may be alive. */
-    public static final String TAKE_OVER = "arbiter.takeOver";
+    public static final AdminOperation<LogOps.Of, Empty> TAKE_OVER =
+            change("arbiter.takeOver", LogOps.Of.class, Empty.class);
 
-    /** To the arbiter: {@code {id, lsn?, shipping?}}. This and the next three answer with the {@code record} and its {@code vote}. */
-    static final String RECORD_POLL = "arbiter.record.poll";
+    /** To the arbiter. It is not audited, because a heartbeat each second would flood the log. */
+    public static final AdminOperation<Ballot, Voted> RECORD_POLL =
+            read("arbiter.record.poll", Ballot.class, Voted.class, Access.OPERATOR);
 
-    static final String RECORD_CREATE = "arbiter.record.create";
-    static final String RECORD_CLAIM = "arbiter.record.claim";
-    static final String RECORD_RELEASE = "arbiter.record.release";
+    public static final AdminOperation<Ballot, Voted> RECORD_CREATE =
+            change("arbiter.record.create", Ballot.class, Voted.class);
+    public static final AdminOperation<Ballot, Voted> RECORD_CLAIM =
+            change("arbiter.record.claim", Ballot.class, Voted.class);
+    public static final AdminOperation<Ballot, Voted> RECORD_RELEASE =
+            change("arbiter.record.release", Ballot.class, Voted.class);
 
-    /** To the standby: {@code {id, lsn?, shipping?}}. This and the next answer with its {@code vote}. */
-    static final String STANDBY_POLL = "arbiter.standby.poll";
+    /** To the standby. This and the next answer with its {@code vote}. */
+    public static final AdminOperation<Ballot, Voted> STANDBY_POLL =
+            read("arbiter.standby.poll", Ballot.class, Voted.class, Access.OPERATOR);
 
-    static final String STANDBY_RELEASE = "arbiter.standby.release";
-    /** To the standby: {@code {history, terms?}}; without terms it only checks. */
-    static final String STANDBY_GUARD = "arbiter.standby.guard";
+    public static final AdminOperation<Ballot, Voted> STANDBY_RELEASE =
+            change("arbiter.standby.release", Ballot.class, Voted.class);
+    /** To the standby; without terms it only checks. */
+    public static final AdminOperation<Guard, Empty> STANDBY_GUARD =
+            change("arbiter.standby.guard", Guard.class, Empty.class);
 
     /** The limit of a periodic call, short enough for another attempt within a lease. */
     static final Duration POLL_TIMEOUT = Duration.ofSeconds(2);
 
     static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(5);
 
+    public record Setup(
+            ShardId shard, ShardId arbiterShard, String slot, long promoteAfterMillis, List<String> addresses)
+            implements ShardRequest {}
+
+    public record Remove(ShardId shard, @IfSet boolean force) implements ShardRequest {}
+
+    public record Query(ShardId shard, boolean dryRun) implements ShardRequest {}
+
+    /** All components are empty if the shard has no arbiter. Only a standby reports the last two. */
+    public record Status(
+            Optional<GuardStage> stage,
+            Optional<Boolean> fenced,
+            Optional<Boolean> standby,
+            Optional<ShardId> arbiterShard,
+            Optional<String> slot,
+            Optional<Duration> promoteAfterMillis,
+            Optional<List<String>> addresses,
+            Optional<List<String>> problems,
+            Optional<Duration> silenceMillis,
+            Optional<Long> lagEntries) {}
+
+    /** Asks for a site's vote on a guard. A poll may carry the primary's heartbeat, and a claim the number of heartbeats seen. */
+    public record Ballot(UUID id, Optional<Long> lsn, Optional<Boolean> shipping, Optional<Long> beats, ShardId shard)
+            implements ShardRequest {
+        static Ballot of(GuardTerms terms, RemoteShard site) {
+            return new Ballot(terms.id(), Optional.empty(), Optional.empty(), Optional.empty(), site.shard());
+        }
+
+        Ballot with(PrimaryBeat beat) {
+            return new Ballot(id, Optional.of(beat.lsn()), Optional.of(beat.shipping()), beats, shard);
+        }
+
+        Optional<PrimaryBeat> beat() {
+            return lsn.map(at -> new PrimaryBeat(at, shipping.orElse(false)));
+        }
+    }
+
+    /** The arbiter adds its record, and the standby its problem. */
+    public record Voted(Vote vote, @IfSet String record, Optional<String> problem) {}
+
+    public record Guard(Bytes history, Optional<Bytes> terms, ShardId shard) implements ShardRequest {}
+
     private ArbiterProtocol() {}
-
-    static ObjectNode about(GuardTerms terms) {
-        return ClusterCalls.none().put("id", terms.id().toString());
-    }
-
-    static UUID id(JsonNode arguments) {
-        return UUID.fromString(DescriptorJson.text(arguments, "id"));
-    }
-
-    static void putBeat(ObjectNode arguments, PrimaryBeat beat) {
-        arguments.put("lsn", beat.lsn()).put("shipping", beat.shipping());
-    }
-
-    static Optional<PrimaryBeat> beat(JsonNode arguments) {
-        return arguments.has("lsn")
-                ? Optional.of(new PrimaryBeat(
-                        arguments.path("lsn").asLong(),
-                        arguments.path("shipping").asBoolean()))
-                : Optional.empty();
-    }
-
-    static ObjectNode answer(Vote vote) {
-        return ClusterCalls.none().put("vote", vote.name());
-    }
-
-    static Vote vote(JsonNode answer) {
-        return DescriptorJson.parse(() -> Vote.valueOf(answer.path("vote").asText()));
-    }
-
-    static String base64(Bytes bytes) {
-        return Base64.getEncoder().encodeToString(bytes.toArray());
-    }
 
     static AdminException refused(String why) {
         return new AdminException("REFUSED", why);

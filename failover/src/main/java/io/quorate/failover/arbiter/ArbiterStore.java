@@ -1,6 +1,6 @@
 package io.quorate.failover.arbiter;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.ArbiterRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.host.HostedShard;
@@ -19,6 +19,7 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /** The arbiter's side: one key of a {@code kv} shard for each guard, read linearizably and changed by compare-and-set. Blocking. */
@@ -28,13 +29,13 @@ final class ArbiterStore {
     private ArbiterStore() {}
 
     /** Applies a rule to a record atomically, and answers with the result. */
-    static JsonNode update(HostedShard shard, JsonNode arguments, UnaryOperator<ArbiterRecord> rule) {
+    static Voted update(HostedShard shard, UUID id, UnaryOperator<ArbiterRecord> rule) {
         if (!shard.descriptor().application().equals("kv")
                 || shard.descriptor().shard().equals(MetadataShard.ID)) {
             throw ArbiterProtocol.refused("shard " + shard.descriptor().shard()
                     + " cannot be an arbiter, which must be a data shard with the application kv");
         }
-        Bytes key = Bytes.utf8("arbiter/" + ArbiterProtocol.id(arguments));
+        Bytes key = Bytes.utf8("arbiter/" + id);
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Optional<Bytes> stored = read(shard, key);
             ArbiterRecord before =
@@ -42,7 +43,7 @@ final class ArbiterStore {
             ArbiterRecord after = rule.apply(before);
             if (after.equals(before)
                     || write(shard, KvCommand.compareAndSet(key, stored, Optional.of(Bytes.utf8(after.encode()))))) {
-                return ArbiterProtocol.answer(after.vote()).put("record", after.encode());
+                return new Voted(after.vote(), after.encode(), Optional.empty());
             }
         }
         throw new AdminException(

@@ -1,23 +1,26 @@
 package io.quorate.failover.arbiter;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
+import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
+import io.quorate.failover.arbiter.ArbiterProtocol.Guard;
+import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.RemoteShard;
 import io.quorate.failover.arbiter.core.Vote;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.ShardGuard;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -37,36 +40,33 @@ final class GuardSetup {
     }
 
     /** The primary takes its guard last, when both other sites can grant leases. No claim succeeds before its first heartbeat. */
-    synchronized JsonNode set(GuardedShard shard, JsonNode arguments) {
+    synchronized Empty set(GuardedShard shard, ArbiterProtocol.Setup request) {
         Optional<GuardTerms> present = shard.confirmedTerms();
-        GuardTerms terms = newTerms(shard, arguments);
-        ObjectNode request = ClusterCalls.none()
-                .put(
-                        "history",
-                        ArbiterProtocol.base64(shard.standing().history().encode()));
-        call("standby", terms.standby(), ArbiterProtocol.STANDBY_GUARD, request);
-        call("arbiter", terms.arbiter(), ArbiterProtocol.RECORD_CREATE, ArbiterProtocol.about(terms));
+        GuardTerms terms = newTerms(shard, request);
+        Bytes history = shard.standing().history().encode();
+        ShardId standby = terms.standby().shard();
+        call("standby", terms.standby(), ArbiterProtocol.STANDBY_GUARD, new Guard(history, Optional.empty(), standby));
+        call("arbiter", terms.arbiter(), ArbiterProtocol.RECORD_CREATE, Ballot.of(terms, terms.arbiter()));
         present.ifPresent(old -> remove(shard, old, false));
         try {
             call(
                     "standby",
                     terms.standby(),
                     ArbiterProtocol.STANDBY_GUARD,
-                    request.put("terms", ArbiterProtocol.base64(terms.guard().terms())));
+                    new Guard(history, Optional.of(terms.guard().terms()), standby));
         } catch (AdminException e) {
             release(terms);
             throw new AdminException(e.error(), e.getMessage() + "; shard " + shard.name() + " has no arbiter now", e);
         }
         shard.swap(ShardGuard.ABSENT, terms.guard());
-        return ClusterCalls.none();
+        return EMPTY;
     }
 
-    private GuardTerms newTerms(GuardedShard shard, JsonNode arguments) {
-        String slot = DescriptorJson.text(arguments, "slot");
+    private GuardTerms newTerms(GuardedShard shard, ArbiterProtocol.Setup request) {
+        String slot = request.slot();
         ShipTarget target = checkedTarget(shard, slot);
-        List<String> addresses = new ArrayList<>();
-        arguments.path("addresses").forEach(address -> addresses.add(address.asText()));
-        ShardId name = new ShardId(DescriptorJson.text(arguments, "arbiterShard"));
+        List<String> addresses = request.addresses();
+        ShardId name = request.arbiterShard();
         RemoteShard arbiter = SiteLink.at("arbiter", () -> SiteLink.locate(addresses, name, tls));
         RemoteShard standby = SiteLink.at(
                 "standby",
@@ -75,8 +75,7 @@ final class GuardSetup {
             throw ArbiterProtocol.refused("the arbiter must be in a third cluster, but " + String.join(",", addresses)
                     + " is that of the " + (arbiter.cluster().equals(cluster) ? "primary" : "standby"));
         }
-        Duration promoteAfter =
-                Duration.ofMillis(arguments.path("promoteAfterMillis").asLong());
+        Duration promoteAfter = Duration.ofMillis(request.promoteAfterMillis());
         return new GuardTerms(UUID.randomUUID(), GuardStage.PRIMARY, promoteAfter, slot, arbiter, standby);
     }
 
@@ -123,16 +122,17 @@ final class GuardSetup {
         return standby.flatMap(first -> arbiter.map(second -> first + "; " + second));
     }
 
-    private Optional<String> release(String name, RemoteShard site, String operation, GuardTerms terms) {
+    private Optional<String> release(
+            String name, RemoteShard site, AdminOperation<Ballot, Voted> operation, GuardTerms terms) {
         try {
-            Vote vote = ArbiterProtocol.vote(call(name, site, operation, ArbiterProtocol.about(terms)));
+            Vote vote = call(name, site, operation, Ballot.of(terms, site)).vote();
             return vote.freesPrimary() ? Optional.empty() : Optional.of(ArbiterProtocol.describe(name, vote));
         } catch (AdminException e) {
             return Optional.of(e.getMessage());
         }
     }
 
-    private JsonNode call(String name, RemoteShard site, String operation, ObjectNode arguments) {
+    private <Q, R> R call(String name, RemoteShard site, AdminOperation<Q, R> operation, Q arguments) {
         return SiteLink.at(name, () -> SiteLink.callOnce(site, tls, operation, arguments));
     }
 }

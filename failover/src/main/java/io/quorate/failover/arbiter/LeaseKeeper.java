@@ -1,11 +1,12 @@
 package io.quorate.failover.arbiter;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
+import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.LeaseTiming;
 import io.quorate.failover.arbiter.core.PrimaryBeat;
 import io.quorate.failover.arbiter.core.Vote;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.wal.ship.ShardGuard;
@@ -45,7 +46,7 @@ final class LeaseKeeper implements GuardDuty {
                                 target.addresses(), terms.standby().addresses());
     }
 
-    private PacedTask renewal(String site, SiteLink link, String operation) {
+    private PacedTask renewal(String site, SiteLink link, AdminOperation<Ballot, Voted> operation) {
         return new PacedTask(
                 shard.name(), "the request for a lease from the " + site, () -> renew(site, link, operation));
     }
@@ -55,23 +56,22 @@ final class LeaseKeeper implements GuardDuty {
         renewals.forEach(task -> task.startIfDue(workers, LeaseTiming.INTERVAL_NANOS));
     }
 
-    private Optional<String> renew(String site, SiteLink link, String operation) {
-        ObjectNode request = ArbiterProtocol.about(terms);
+    private Optional<String> renew(String site, SiteLink link, AdminOperation<Ballot, Voted> operation) {
+        Ballot request = Ballot.of(terms, link.site());
         boolean leads = shard.leads() && shard.confirmedTerms().equals(Optional.of(terms));
         if (leads) {
-            ArbiterProtocol.putBeat(
-                    request, new PrimaryBeat(shard.replica().status().applied().value(), isShipping()));
+            request = request.with(
+                    new PrimaryBeat(shard.replica().status().applied().value(), isShipping()));
         }
         long askedNanos = System.nanoTime();
-        JsonNode answer = link.call(operation, request);
-        Vote vote = ArbiterProtocol.vote(answer);
+        Voted answer = link.call(operation, request);
+        Vote vote = answer.vote();
         LeaseTiming.leaseEnd(vote, askedNanos).ifPresent(end -> shard.fencing().extendLease(terms.guard(), end));
         if (leads && vote.freesPrimary()) {
             shard.swap(terms.guard(), ShardGuard.ABSENT);
         }
         return vote.grantsLease()
-                ? Optional.ofNullable(answer.path("problem").textValue())
-                        .map(problem -> "at the " + site + ": " + problem)
+                ? answer.problem().map(problem -> "at the " + site + ": " + problem)
                 : Optional.of(ArbiterProtocol.describe(site, vote));
     }
 

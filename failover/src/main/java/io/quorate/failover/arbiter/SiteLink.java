@@ -1,8 +1,7 @@
 package io.quorate.failover.arbiter;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.arbiter.core.RemoteShard;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
@@ -36,7 +35,7 @@ final class SiteLink implements AutoCloseable {
     }
 
     /** Makes one call over a connection of its own. */
-    static JsonNode callOnce(RemoteShard site, Optional<TlsFiles> tls, String operation, ObjectNode arguments) {
+    static <Q, R> R callOnce(RemoteShard site, Optional<TlsFiles> tls, AdminOperation<Q, R> operation, Q arguments) {
         try (SiteLink link = new SiteLink(site, tls, ArbiterProtocol.CHANGE_TIMEOUT)) {
             return link.call(operation, arguments);
         }
@@ -56,13 +55,16 @@ final class SiteLink implements AutoCloseable {
         return new ClusterCalls(addresses, tls, timeout, timeout, line -> {});
     }
 
-    JsonNode call(String operation, ObjectNode arguments) {
+    RemoteShard site() {
+        return site;
+    }
+
+    <Q, R> R call(AdminOperation<Q, R> operation, Q arguments) {
         try {
-            String address = leader.orElseGet(() ->
-                    calls.findLeader(site.shard(), List.of()).path("address").asText());
+            String address = leader.orElseGet(
+                    () -> calls.locateLeader(site.shard(), List.of()).address());
             leader = Optional.of(address);
-            return calls.call(
-                    address, operation, arguments.put("shard", site.shard().value()), timeout);
+            return calls.call(address, operation, arguments, timeout);
         } catch (AdminException e) {
             leader = Optional.empty();
             throw e.error().equals("UNKNOWN_OPERATION")

@@ -1,32 +1,31 @@
 package io.quorate.failover.arbiter;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
+import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
+import io.quorate.failover.arbiter.ArbiterProtocol.Guard;
+import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.Vote;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog.Standing;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.UUID;
 
 /** What a standby's leader answers to its primary and to an operator. Blocking. */
 record StandbyRequests(GuardDuties duties, Optional<TlsFiles> tls) {
-    JsonNode poll(GuardedShard shard, JsonNode arguments) {
-        Optional<GuardTerms> known = termsOf(shard, ArbiterProtocol.id(arguments));
-        ObjectNode answer =
-                ArbiterProtocol.answer(known.map(terms -> terms.stage().vote()).orElse(Vote.MISSING));
-        known.filter(terms -> terms.stage() == GuardStage.WATCHING).ifPresent(terms -> {
-            duties.driver(shard, terms)
-                    .ifPresent(driver -> ArbiterProtocol.beat(arguments).ifPresent(driver::heard));
-            duties.problems(shard, terms).stream().findFirst().ifPresent(problem -> answer.put("problem", problem));
-        });
-        return answer;
+    Voted poll(GuardedShard shard, Ballot request) {
+        Optional<GuardTerms> known = termsOf(shard, request.id());
+        Optional<GuardTerms> watching = known.filter(terms -> terms.stage() == GuardStage.WATCHING);
+        watching.flatMap(terms -> duties.driver(shard, terms))
+                .ifPresent(driver -> request.beat().ifPresent(driver::heard));
+        Optional<String> problem =
+                watching.flatMap(terms -> duties.problems(shard, terms).stream().findFirst());
+        return new Voted(known.map(terms -> terms.stage().vote()).orElse(Vote.MISSING), "", problem);
     }
 
     /** Votes against a promotion unless one has begun, and returns the vote. */
@@ -45,7 +44,7 @@ record StandbyRequests(GuardDuties duties, Optional<TlsFiles> tls) {
     }
 
     /** Takes a new guard in place of any undecided one, after checking that this site reaches the arbiter. */
-    JsonNode guard(GuardedShard shard, JsonNode arguments) {
+    Empty guard(GuardedShard shard, Guard request) {
         Optional<GuardTerms> present = shard.confirmedTerms();
         Standing standing = shard.standing();
         if (!standing.standby()
@@ -53,29 +52,27 @@ record StandbyRequests(GuardDuties duties, Optional<TlsFiles> tls) {
             throw ArbiterProtocol.refused("shard " + shard.name() + " is not a standby, or is being promoted");
         }
         if (standing.copying()
-                || !ArbiterProtocol.base64(standing.history().encode())
-                        .equals(arguments.path("history").asText())
+                || !standing.history().encode().equals(request.history())
                 || shard.replica().status().versions().featureLevel() < VersionSupport.FAILOVER) {
             throw new AdminException(
                     "BEHIND",
                     "shard " + shard.name() + " has not caught up with this primary; see 'quorate standby list'");
         }
-        if (arguments.has("terms")) {
-            GuardTerms terms = GuardTerms.decode(Bytes.wrap(
-                    Base64.getDecoder().decode(arguments.path("terms").asText())));
+        if (request.terms().isPresent()) {
+            GuardTerms terms = GuardTerms.decode(request.terms().get());
             SiteLink.at(
                     "arbiter",
                     () -> SiteLink.callOnce(
-                            terms.arbiter(), tls, ArbiterProtocol.RECORD_POLL, ArbiterProtocol.about(terms)));
+                            terms.arbiter(), tls, ArbiterProtocol.RECORD_POLL, Ballot.of(terms, terms.arbiter())));
             shard.swap(
                     present.map(GuardTerms::guard).orElseGet(shard::guardWithoutTerms),
                     terms.at(GuardStage.WATCHING).guard());
         }
-        return ClusterCalls.none();
+        return EMPTY;
     }
 
     /** Begins a promotion whatever the heartbeats say. The driver completes it. */
-    JsonNode takeOver(GuardedShard shard) {
+    Empty takeOver(GuardedShard shard) {
         shard.confirmedTerms()
                 .filter(terms -> terms.stage() == GuardStage.WATCHING)
                 .ifPresent(terms -> {
@@ -98,6 +95,6 @@ record StandbyRequests(GuardDuties duties, Optional<TlsFiles> tls) {
                         throw ArbiterProtocol.refused(ArbiterProtocol.describe("arbiter", vote) + advice);
                     }
                 });
-        return ClusterCalls.none();
+        return EMPTY;
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.failover.arbiter;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
+import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.ArbiterRecord;
 import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
@@ -8,9 +9,11 @@ import io.quorate.failover.arbiter.core.LeaseTiming;
 import io.quorate.failover.arbiter.core.PrimaryBeat;
 import io.quorate.failover.arbiter.core.TakeoverCore;
 import io.quorate.failover.arbiter.core.Vote;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.node.ops.VersionOperations;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import java.util.List;
 import java.util.Optional;
@@ -73,7 +76,7 @@ final class TakeoverDriver implements GuardDuty {
     }
 
     private Optional<String> watch(GuardTerms terms) {
-        ArbiterRecord record = call(terms, ArbiterProtocol.RECORD_POLL, ArbiterProtocol.about(terms));
+        ArbiterRecord record = call(terms, ArbiterProtocol.RECORD_POLL, Ballot.of(terms, arbiter.site()));
         if (record.vote() == Vote.MISSING || record.beats() == 0) {
             return Optional.of(ArbiterProtocol.describe("arbiter", record.vote()));
         }
@@ -94,16 +97,14 @@ final class TakeoverDriver implements GuardDuty {
 
     /** Claims the arbiter's vote unless it has had more heartbeats, and returns that vote. */
     Vote claim(GuardTerms terms, long seenBeats) {
-        return call(
-                        terms,
-                        ArbiterProtocol.RECORD_CLAIM,
-                        ArbiterProtocol.about(terms).put("beats", seenBeats))
-                .vote();
+        ShardId store = arbiter.site().shard();
+        Ballot claim = new Ballot(terms.id(), Optional.empty(), Optional.empty(), Optional.of(seenBeats), store);
+        return call(terms, ArbiterProtocol.RECORD_CLAIM, claim).vote();
     }
 
-    private ArbiterRecord call(GuardTerms terms, String operation, ObjectNode arguments) {
-        ArbiterRecord record = ArbiterRecord.decode(
-                arbiter.call(operation, arguments).path("record").asText());
+    private ArbiterRecord call(GuardTerms terms, AdminOperation<Ballot, Voted> operation, Ballot arguments) {
+        ArbiterRecord record =
+                ArbiterRecord.decode(arbiter.call(operation, arguments).record());
         shard.advance(terms, ask(rules -> rules.observed(record, System.nanoTime())));
         return record;
     }

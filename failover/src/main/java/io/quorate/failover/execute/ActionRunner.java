@@ -1,7 +1,7 @@
 package io.quorate.failover.execute;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverDecision;
@@ -10,14 +10,17 @@ import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.failover.plan.PlannerInput;
 import io.quorate.failover.plan.ShardConfiguration;
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ShardMembers;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
@@ -116,24 +119,17 @@ final class ActionRunner implements AutoCloseable {
     private void moveLeader() {
         ShardId shard = expected().shard();
         String address = expected().on(action.peer().node()).orElseThrow().address();
-        JsonNode leader = calls.statusOf(shard, address)
-                .filter(status -> status.path("leads").asBoolean()
-                        && status.path("self").asText().equals(action.peer().toString()))
+        ReplicaStatus leader = calls.replicaOn(shard, address)
+                .filter(status -> status.leads() && status.self().equals(action.peer()))
                 .orElseThrow(() -> new AdminException(
                         "NOT_LEADER", action.peer().node() + " no longer leads the shard, or does not answer"));
-        checkUnchanged(new ShardMembers(
-                shard, new Generation(leader.path("generation").asLong()), Set.copyOf(ClusterCalls.members(leader))));
+        checkUnchanged(new ShardMembers(shard, leader.generation(), Set.copyOf(leader.peers())));
         Peer target = action.target().orElseThrow();
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("target", target.id().toString())
-                .put("timeoutMillis", TRANSFER_TIMEOUT.toMillis());
+        MemberOps.Transfer arguments = new MemberOps.Transfer(shard, target.id(), TRANSFER_TIMEOUT.toMillis());
         try {
-            calls.call(address, "leader.transfer", arguments, TRANSFER_TIMEOUT.plusSeconds(1));
+            calls.call(address, MemberOps.TRANSFER, arguments, TRANSFER_TIMEOUT.plusSeconds(1));
         } catch (AdminException unconfirmed) {
-            if (calls.statusOf(shard, target)
-                    .filter(status -> status.path("leads").asBoolean())
-                    .isEmpty()) {
+            if (calls.replicaOn(shard, target).filter(status -> status.leads()).isEmpty()) {
                 throw unconfirmed;
             }
         }
@@ -149,13 +145,12 @@ final class ActionRunner implements AutoCloseable {
     private void addMember() {
         FailoverDecision open = fencedBy(confirm(now -> now.apply(now.ledger().begin(decision))));
         Peer target = action.target().orElseThrow();
-        String found = calls.eventually(
+        PeerId found = calls.eventually(
                         calls.deadline(),
                         "node " + target.id().node(),
-                        () -> calls.call(target.address(), "hello", ClusterCalls.none(), ClusterCalls.STEP))
-                .path("peer")
-                .asText();
-        if (!found.equals(target.id().toString())) {
+                        () -> calls.call(target.address(), NodeOps.HELLO, EMPTY, ClusterCalls.STEP))
+                .peer();
+        if (!found.equals(target.id())) {
             throw new AdminException(
                     "UNKNOWN_PEER", found + " answers at " + target.address() + " instead of " + target.id());
         }
@@ -206,14 +201,11 @@ final class ActionRunner implements AutoCloseable {
 
     /** The removal succeeds even if the node cannot be told. */
     private void checkDeleted() {
-        String shard = expected().shard().value();
+        ShardId shard = expected().shard();
         String address = seen.health().node(action.peer()).orElseThrow().address();
-        for (JsonNode replica : calls.call(
-                        address, "status", ClusterCalls.none().put("shard", shard), ClusterCalls.STEP)
-                .path("shards")) {
-            if (replica.path("shard").asText().equals(shard)) {
-                throw new AdminException("FAILED", action.peer().node() + " still has its replica");
-            }
+        NodeStatus status = calls.call(address, StatusRequest.STATUS, StatusRequest.of(shard), ClusterCalls.STEP);
+        if (status.replica(shard).isPresent()) {
+            throw new AdminException("FAILED", action.peer().node() + " still has its replica");
         }
     }
 
@@ -241,11 +233,8 @@ final class ActionRunner implements AutoCloseable {
             return;
         }
         try {
-            calls.onLeader(
-                    MetadataShard.ID,
-                    FailoverModule.RECORD,
-                    FailoverJson.writeDecision(decision.end(outcome, detail, Instant.now())),
-                    calls.deadline());
+            calls.onMetadata(
+                    FailoverModule.RECORD, FailoverJson.writeDecision(decision.end(outcome, detail, Instant.now())));
         } catch (AdminException e) {
             log.warn(
                     "[{}] the failover history may lack '{}': {}",

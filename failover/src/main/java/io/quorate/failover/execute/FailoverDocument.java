@@ -6,10 +6,14 @@ import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.failover.plan.FailoverPolicy;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.metadata.FailoverRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The document {@code failover/state} of the metadata shard. One compare-and-set covers the policy, the ledger and the history, so no
@@ -25,26 +29,43 @@ record FailoverDocument(FailoverPolicy policy, FailoverLedger ledger, long leade
 
     private static final int VERSION = 1;
 
+    private record Header(int version) {}
+
+    private record Stored(
+            int version,
+            FailoverJson.Policy policy,
+            long leaderMoves,
+            long otherChanges,
+            long lastId,
+            List<FailoverJson.Decision> open,
+            Map<PeerId, Set<ShardId>> stale,
+            Map<PeerId, String> rebuilding) {}
+
     static FailoverDocument read(JsonNode json) {
-        if (json.path("version").asInt() != VERSION) {
+        int version = AdminJson.read(json, Header.class).version();
+        if (version != VERSION) {
             throw new AdminException(
                     "UNSUPPORTED",
-                    "the failover state in the metadata has version " + json.path("version")
-                            + ", but this node knows only version " + VERSION + "; upgrade it");
+                    "the failover state in the metadata has version " + version + ", but this node knows only version "
+                            + VERSION + "; upgrade it");
         }
-        return new FailoverDocument(
-                FailoverJson.readPolicy(json.path(FailoverRecord.POLICY)),
-                FailoverJson.readLedger(json),
-                json.path("leaderMoves").asLong(),
-                json.path("otherChanges").asLong());
+        Stored stored = AdminJson.read(json, Stored.class);
+        Map<ShardId, FailoverDecision> open = new HashMap<>();
+        stored.open().forEach(decision -> open.put(decision.action().shard().orElseThrow(), decision.value()));
+        FailoverLedger ledger = new FailoverLedger(stored.lastId(), open, stored.stale(), stored.rebuilding());
+        return new FailoverDocument(stored.policy().value(), ledger, stored.leaderMoves(), stored.otherChanges());
     }
 
     ObjectNode write() {
-        ObjectNode json = DescriptorJson.object().put("version", VERSION);
-        json.set(FailoverRecord.POLICY, FailoverJson.write(policy));
-        return json.put("leaderMoves", leaderMoves)
-                .put("otherChanges", otherChanges)
-                .setAll(FailoverJson.writeLedger(ledger));
+        return AdminJson.write(new Stored(
+                VERSION,
+                FailoverJson.write(policy),
+                leaderMoves,
+                otherChanges,
+                ledger.lastId(),
+                ledger.open().values().stream().map(FailoverJson::writeDecision).toList(),
+                ledger.stale(),
+                ledger.rebuilding()));
     }
 
     FailoverDocument with(FailoverPolicy other) {

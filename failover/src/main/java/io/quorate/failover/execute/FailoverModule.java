@@ -1,18 +1,29 @@
 package io.quorate.failover.execute;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
+
+import io.quorate.failover.execute.FailoverJson.Decision;
+import io.quorate.failover.execute.FailoverJson.History;
+import io.quorate.failover.execute.FailoverJson.Plan;
+import io.quorate.failover.execute.FailoverJson.Policy;
+import io.quorate.failover.execute.FailoverJson.Query;
+import io.quorate.failover.execute.FailoverJson.SetPolicy;
+import io.quorate.failover.execute.FailoverJson.Status;
 import io.quorate.failover.monitor.HealthSource;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.failover.plan.PlannerActivity;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.NodeId;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -20,19 +31,23 @@ import java.util.concurrent.TimeUnit;
 /** Runs the planner while its node leads the metadata shard, and serves the operations of {@code quorate failover}. */
 public final class FailoverModule implements NodeModule {
     /** Answers with the policy, and the plan under it. */
-    public static final String STATUS = "failover.status";
+    public static final AdminOperation<Query, Status> STATUS =
+            read("failover.status", Query.class, Status.class, Access.STATUS);
 
     /** Answers with the plan as it would be if failover were enabled and the cluster not in maintenance. */
-    public static final String PLAN = "failover.plan";
+    public static final AdminOperation<Query, Plan> PLAN =
+            read("failover.plan", Query.class, Plan.class, Access.STATUS);
 
-    /** {@code {limit}}: answers with the newest decisions. */
-    public static final String HISTORY = "failover.history";
+    /** Answers with the newest decisions. */
+    public static final AdminOperation<Query, History> HISTORY =
+            read("failover.history", Query.class, History.class, Access.STATUS);
 
-    /** {@code {expected, policy, node?}}: compares and sets the policy. The node, if there is one, must be registered. */
-    public static final String SET_POLICY = "failover.policy";
+    /** Compares and sets the policy. The node, if there is one, must be registered. */
+    public static final AdminOperation<SetPolicy, Policy> SET_POLICY =
+            change("failover.policy", SetPolicy.class, Policy.class);
 
     /** Adds a decision to the history, for a planner that may have given up its leadership by that decision. */
-    static final String RECORD = "failover.record";
+    public static final AdminOperation<Decision, Empty> RECORD = change("failover.record", Decision.class, Empty.class);
 
     private static final long TICK_MILLIS = 500;
 
@@ -59,37 +74,31 @@ public final class FailoverModule implements NodeModule {
             loop.close();
             store.close();
         };
-        node.serveToReaders(STATUS, arguments -> {
+        node.serve(STATUS, request -> {
             FailoverTransaction now = store.read();
             return FailoverJson.write(
                     new FailoverStatus(now.policy(), node.self().node(), loop.preview(now, now.policy())));
         });
-        node.serveToReaders(PLAN, arguments -> {
+        node.serve(PLAN, request -> {
             FailoverTransaction now = store.read();
             return FailoverJson.write(
                     loop.preview(now, now.policy().withEnabled(true).withPaused(false)));
         });
-        node.serveToReaders(
-                HISTORY,
-                arguments -> FailoverJson.writeHistory(
-                        store.read().history(arguments.path("limit").asInt())));
-        node.serveChange(SET_POLICY, arguments -> setPolicy(store, arguments));
-        node.serveChange(RECORD, arguments -> {
-            FailoverDecision decision = FailoverJson.readDecision(arguments);
+        node.serve(HISTORY, request -> FailoverJson.writeHistory(store.read().history(request.limit())));
+        node.serve(SET_POLICY, request -> setPolicy(store, request));
+        node.serve(RECORD, request -> {
+            FailoverDecision decision = request.value();
             store.update(now -> now.apply(now.ledger().note(decision)));
-            return DescriptorJson.object();
+            return EMPTY;
         });
         PeriodicWork.start(timer, "planning failover", loop::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private static JsonNode setPolicy(FailoverStore store, JsonNode arguments) {
-        FailoverPolicy expected = FailoverJson.readPolicy(arguments.path("expected"));
-        FailoverPolicy wanted = FailoverJson.readPolicy(arguments.path("policy"));
+    private static Policy setPolicy(FailoverStore store, SetPolicy request) {
+        FailoverPolicy expected = request.expected().value();
+        FailoverPolicy wanted = request.policy().value();
         store.update(now -> {
-            if (arguments.has("node")) {
-                now.checkKnown(DescriptorJson.parse(
-                        () -> new NodeId(arguments.path("node").asText())));
-            }
+            request.node().ifPresent(now::checkKnown);
             if (!now.policy().equals(expected)) {
                 throw new AdminException("CONFLICT", "another caller has changed the failover policy");
             }

@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
@@ -134,8 +135,8 @@ final class FailoverTransaction {
             return;
         }
         changes.add(new MetadataShard.Change(FailoverRecord.KEY, stored, Optional.of(document.write())));
-        history.forEach((key, decision) -> changes.add(
-                new MetadataShard.Change(key, metadata.get(key), Optional.of(FailoverJson.writeDecision(decision)))));
+        history.forEach((key, decision) -> changes.add(new MetadataShard.Change(
+                key, metadata.get(key), Optional.of(AdminJson.write(FailoverJson.writeDecision(decision))))));
         metadata.replaceAll(changes);
     }
 
@@ -145,7 +146,7 @@ final class FailoverTransaction {
         ledger().open().values().forEach(decision -> byId.put(decision.id(), decision));
         history.values().forEach(decision -> byId.put(decision.id(), decision));
         metadata.list(FailoverDocument.HISTORY).values().stream()
-                .map(FailoverJson::readDecision)
+                .map(json -> AdminJson.read(json, FailoverJson.Decision.class).value())
                 .forEach(decision -> byId.put(decision.id(), decision));
         return byId.values().stream().skip(Math.max(0, byId.size() - limit)).toList();
     }

@@ -1,19 +1,19 @@
 package io.quorate.failover.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.failover.recovery.plan.ShardRemains;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
-import io.quorate.statemachine.cluster.metadata.RosterJson;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryIntent;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
@@ -21,8 +21,10 @@ import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.recovery.SurvivingReplica;
@@ -35,6 +37,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Carries out the plan of one census. Every step may have been done before, by a run that was interrupted. Blocking. */
@@ -70,11 +73,11 @@ final class RecoveryRun {
                         .map(ShardRecovery::shard)
                         .toList(),
                 Survivors.losesMetadata(plan));
-        ObjectNode declaration = ClusterCalls.none().put("run", id).set("lost", RecoveryProtocol.texts(plan.lost()));
-        declaration.set("intent", intent.write());
+        Function<PeerId, RecoveryProtocol.Declaration> declaration =
+                peer -> new RecoveryProtocol.Declaration(id, plan.lost(), intent, List.of(), Optional.of(peer));
         for (PeerId survivor : plan.survivors()) {
             progress.accept("fencing the lost nodes on " + survivor.node());
-            call(survivor, RecoveryProtocol.DECLARE, declaration);
+            call(survivor, RecoveryProtocol.DECLARE, declaration.apply(survivor));
         }
         calls.addContacts(census.all().stream().map(Peer::address).toList());
         calls.ignoreLost(plan.lost());
@@ -82,22 +85,25 @@ final class RecoveryRun {
                 .forEach(shard -> failures.put(shard.name(), shard.warnings().get(0)));
         each(Treatment.REBUILD, this::rebuild);
         progress.accept("recording the shards in the metadata");
-        calls.onLeader(ShardId.METADATA, RecoveryProtocol.ADOPT, adoption(), calls.deadline());
+        calls.onMetadata(RecoveryProtocol.ADOPT, adoption());
         each(Treatment.NONE, this::announceRoster);
         each(Treatment.REBUILD, this::readmit);
         each(Treatment.DROP_LOST, this::dropLost);
         progress.accept("removing the lost nodes from the cluster");
-        ObjectNode removal = declaration
-                .deepCopy()
-                .set("nodes", RecoveryProtocol.array(plan.lost(), peer -> DescriptorJson.write(census.locate(peer))));
-        calls.onLeader(ShardId.METADATA, RecoveryProtocol.REMOVE, removal, calls.deadline());
+        List<Peer> located = plan.lost().stream().map(census::locate).toList();
+        calls.onMetadata(
+                RecoveryProtocol.REMOVE,
+                new RecoveryProtocol.Declaration(id, plan.lost(), intent, located, Optional.empty()));
         if (!intent.shards().isEmpty()) {
             excludeEarlierBuilds();
         }
         if (failures.isEmpty()) {
             plan.survivors()
-                    .forEach(survivor ->
-                            call(survivor, RecoveryProtocol.FINISH, declaration, AdminProtocol.MOST_TIMEOUT));
+                    .forEach(survivor -> call(
+                            survivor,
+                            RecoveryProtocol.FINISH,
+                            declaration.apply(survivor),
+                            AdminProtocol.MOST_TIMEOUT));
         }
         return new RecoveryResult(plan, rebuilt, failures);
     }
@@ -120,10 +126,10 @@ final class RecoveryRun {
 
     private void rebuild(ShardDescriptor next) {
         PeerId source = next.peers().get(0).id();
-        ObjectNode arguments = ClusterCalls.none().put("run", id).set("next", DescriptorJson.write(next));
+        RecoveryProtocol.Step begin = new RecoveryProtocol.Step(id, next, Optional.empty(), Optional.of(source));
         if (next.shard().equals(ShardId.METADATA) && Survivors.losesMetadata(plan)) {
             progress.accept("shard " + next.shard() + ": starting generation " + next.generation() + " empty");
-            call(source, RecoveryProtocol.BEGIN, arguments, AdminProtocol.MOST_TIMEOUT);
+            call(source, RecoveryProtocol.BEGIN, begin, AdminProtocol.MOST_TIMEOUT);
             return;
         }
         List<PeerId> logs = census.remainsOf(next.shard()).current().stream()
@@ -136,50 +142,43 @@ final class RecoveryRun {
                 .toList();
         awaitNoOldLeader(next);
         progress.accept("shard " + next.shard() + ": merging the surviving logs on " + source.node());
-        JsonNode sealed = call(
-                source,
-                RecoveryProtocol.SEAL,
-                arguments.set("others", RecoveryProtocol.texts(others)),
-                AdminProtocol.MOST_TIMEOUT);
-        arguments.set("index", sealed.get("index"));
+        RecoveryProtocol.Step seal = new RecoveryProtocol.Step(id, next, Optional.of(others), Optional.of(source));
+        RecoveryProtocol.Sealed sealed = call(source, RecoveryProtocol.SEAL, seal, AdminProtocol.MOST_TIMEOUT);
         // A source that has deleted its old replica keeps the state of an earlier run, and reads no log.
         List<PeerId> merged = logs.contains(source) ? logs : List.of();
-        Optional<RecoveryResult.Rebuilt> result = Optional.ofNullable(sealed.get("lsn"))
+        Optional<RecoveryResult.Rebuilt> result = sealed.lsn()
                 .map(lsn -> new RecoveryResult.Rebuilt(
-                        new Lsn(lsn.asLong()),
-                        sealed.path("unused").asLong(),
-                        setChunksAside(arguments.set("lsn", lsn), merged)));
+                        lsn, sealed.unused().orElse(0L), setChunksAside(seal, sealed.index(), lsn, merged)));
         progress.accept("shard " + next.shard() + ": starting generation " + next.generation()
                 + result.map(kept -> " after lsn " + kept.keptUpTo()).orElse(""));
-        call(source, RecoveryProtocol.BEGIN, arguments, AdminProtocol.MOST_TIMEOUT);
+        call(source, RecoveryProtocol.BEGIN, begin, AdminProtocol.MOST_TIMEOUT);
         result.ifPresent(kept -> rebuilt.put(next.shard(), kept));
         if (census.metadata().shards().stream()
                 .anyMatch(
                         record -> record.split() && record.descriptor().shard().equals(next.shard()))) {
-            admin.demoteShard(next.shard()); // Its log may have lost the entry that ended it.
+            admin.typed().demoteShard(next.shard()); // Its log may have lost the entry that ended it.
         }
     }
 
-    private int setChunksAside(ObjectNode arguments, List<PeerId> merged) {
-        return plan.survivors().stream()
-                .mapToInt(survivor -> call(
-                                survivor,
-                                RecoveryProtocol.SET_ASIDE,
-                                arguments.put("merged", merged.contains(survivor)))
-                        .path("files")
-                        .asInt())
-                .sum();
+    private int setChunksAside(RecoveryProtocol.Step seal, Optional<Long> index, Lsn lsn, List<PeerId> merged) {
+        int files = 0;
+        for (PeerId peer : plan.survivors()) {
+            RecoveryProtocol.Step step = new RecoveryProtocol.Step(id, seal.next(), seal.others(), Optional.of(peer));
+            RecoveryProtocol.SetAside request =
+                    new RecoveryProtocol.SetAside(step, index, lsn.value(), Optional.of(merged.contains(peer)));
+            files += call(peer, RecoveryProtocol.SET_ASIDE, request).files();
+        }
+        return files;
     }
 
     /** A leader without a majority soon steps down. Until then the logs may move, and commands would find that leader. */
     private void awaitNoOldLeader(ShardDescriptor next) {
         for (SurvivingReplica replica : superseded(next)) {
             calls.eventually(calls.deadline(), "the old leader of " + next.shard(), () -> {
-                JsonNode status = calls.statusOf(next.shard(), census.addressOf(replica.peer()))
-                        .orElseGet(ClusterCalls::none);
-                if (status.path("leads").asBoolean()
-                        && status.path("generation").asLong()
-                                < next.generation().value()) {
+                Optional<ReplicaStatus> status = calls.replicaOn(next.shard(), census.addressOf(replica.peer()));
+                if (status.filter(its -> its.leads()
+                                && its.generation().value() < next.generation().value())
+                        .isPresent()) {
                     throw new AdminException(
                             "BEHIND",
                             replica.peer().node() + " still leads shard " + next.shard() + ", so it has a majority");
@@ -196,7 +195,7 @@ final class RecoveryRun {
     }
 
     /** Metadata that kept its majority is right about all that the loss did not touch, unless an earlier recovery missed a survivor. */
-    private ObjectNode adoption() {
+    private RecoveryProtocol.Adoption adoption() {
         boolean metadataRebuilt = plan.shards().get(0).treatment() == Treatment.REBUILD;
         boolean mayLack = !plan.shards().get(0).shard().generation().equals(Generation.FIRST);
         Set<NodeId> recorded =
@@ -217,9 +216,8 @@ final class RecoveryRun {
                 .flatMap(node -> census.inventoryOf(node.id()).knowledge().stream())
                 .flatMap(known -> known.skips().stream())
                 .toList();
-        ObjectNode arguments = ClusterCalls.none().set("nodes", RecoveryProtocol.array(nodes, DescriptorJson::write));
-        arguments.set("skips", RecoveryProtocol.array(skips, SkipRecord::write));
-        return arguments.set("shards", RecoveryProtocol.array(shards, this::asServed));
+        return new RecoveryProtocol.Adoption(
+                nodes, skips, shards.stream().map(this::asServed).toList(), Optional.empty());
     }
 
     private boolean isRecorded(ShardDescriptor shard) {
@@ -227,17 +225,16 @@ final class RecoveryRun {
                 .anyMatch(record -> record.descriptor().groupId().equals(shard.groupId()));
     }
 
-    private JsonNode asServed(ShardRecovery shard) {
+    private RecoveryProtocol.Served asServed(ShardRecovery shard) {
         if (shard.treatment() == Treatment.REBUILD && !failures.containsKey(shard.name())) {
-            return DescriptorJson.write(
-                    shard.shard().withPeers(shard.shard().peers().subList(0, 1)));
+            return new RecoveryProtocol.Served(
+                    shard.shard().withPeers(shard.shard().peers().subList(0, 1)), Optional.empty());
         }
         ShardRemains remains = census.remainsOf(shard.name());
-        ObjectNode found = DescriptorJson.write(remains.found());
-        remains.bestInformed()
-                .map(replica -> census.inventoryOf(replica.peer()).rosters().get(shard.name()))
-                .ifPresent(roster -> found.set("roster", RosterJson.write(roster)));
-        return found;
+        return new RecoveryProtocol.Served(
+                remains.found(), remains.bestInformed().map(replica -> census.inventoryOf(replica.peer())
+                        .rosters()
+                        .get(shard.name())));
     }
 
     /** Gives the replicas of a gossip shard the roster that outranks all of the lost metadata. Removing a lost member does that too. */
@@ -246,18 +243,13 @@ final class RecoveryRun {
                 || census.remainsOf(shard.shard()).bestInformed().isEmpty()) {
             return;
         }
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.shard().value())
-                .put("generation", shard.generation().value());
-        JsonNode roster = calls.onLeader(ShardId.METADATA, AdminProtocol.ROSTER_CHANGE, arguments, calls.deadline());
-        arguments.set("roster", roster);
-        for (Peer member : RosterJson.read(roster).peers()) {
+        MemberOps.Change read = new MemberOps.Change(
+                shard.shard(), shard.generation().value(), MemberOps.Edit.NONE, Optional.empty(), false);
+        ReplicaRoster roster = calls.onMetadata(MemberOps.CHANGE_ROSTER, read).roster();
+        for (Peer member : roster.peers()) {
             if (plan.survivors().contains(member.id())
                     && census.inventoryOf(member.id()).rosters().containsKey(shard.shard())) {
-                call(
-                        member.id(),
-                        AdminProtocol.ROSTER_PUT,
-                        arguments.put("peer", member.id().toString()));
+                call(member.id(), MemberOps.PUT_ROSTER, MemberOps.Announce.to(member.id(), shard, roster, 0));
             }
         }
     }
@@ -275,7 +267,7 @@ final class RecoveryRun {
             if (census.inventoryOf(replica.peer()).knowledge().isEmpty()
                     && replica.open()
                     && replica.shard().generation().recovered().equals(next.generation())) {
-                call(replica.peer(), "shard.close", DescriptorJson.write(replica.shard()));
+                call(replica.peer(), ShardOps.CLOSE, new ShardOps.Close(replica.shard(), Optional.empty()));
             }
         }
     }
@@ -292,18 +284,17 @@ final class RecoveryRun {
 
     /** As the metadata's leader, a build without recovery would collect the chunks of recovered shards. */
     private void excludeEarlierBuilds() {
-        if (admin.leader(ShardId.METADATA).path("versions").path("featureLevel").asInt() < VersionSupport.ENGINES) {
+        if (admin.typed().leader(ShardId.METADATA).versions().orElseThrow().featureLevel() < VersionSupport.ENGINES) {
             progress.accept("raising the cluster's feature level");
-            admin.upgradeShard(ShardId.METADATA, OptionalInt.empty(), false);
+            admin.typed().upgradeShard(ShardId.METADATA, OptionalInt.empty(), false);
         }
     }
 
-    private JsonNode call(PeerId survivor, String operation, ObjectNode arguments) {
+    private <Q, R> R call(PeerId survivor, AdminOperation<Q, R> operation, Q arguments) {
         return call(survivor, operation, arguments, ClusterCalls.remaining(calls.deadline()));
     }
 
-    private JsonNode call(PeerId survivor, String operation, ObjectNode arguments, Duration timeout) {
-        return calls.call(
-                census.addressOf(survivor), operation, SurvivorCensus.addressedTo(survivor, arguments), timeout);
+    private <Q, R> R call(PeerId survivor, AdminOperation<Q, R> operation, Q arguments, Duration timeout) {
+        return calls.call(new Peer(survivor, census.addressOf(survivor), Role.VOTER), operation, arguments, timeout);
     }
 }

@@ -1,13 +1,14 @@
 package io.quorate.failover.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.recovery.NodeInventory;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
-import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.node.ops.MembersOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -43,14 +44,15 @@ final class SurvivorCensus {
 
     private Survivors take() {
         ClusterId cluster = ClusterId.parse(calls.cluster());
-        for (JsonNode status : calls.everybodyAsJson()) {
-            asked.add(status.path("address").asText());
-            if (!status.has("error")) {
-                visit(status);
-            } else if (status.has(AdminProtocol.DENIED)) {
-                greet(status.path("address").asText()).ifPresent(this::visit);
+        Census all = calls.everybody();
+        for (NodeStatus node : all.nodes()) {
+            asked.add(node.address());
+            if (node.cluster().isPresent() && node.dismissed().isEmpty()) {
+                visit(node.peer(), node.address());
             }
         }
+        all.silent().forEach(node -> asked.add(node.address()));
+        all.silent().stream().filter(Census.Silent::denied).forEach(node -> visit(node.address()));
         List<String> more;
         Survivors survivors;
         do {
@@ -59,7 +61,7 @@ final class SurvivorCensus {
                     .candidates(reports.values().stream().flatMap(NodeReport::contacts))
                     .filter(asked::add)
                     .toList();
-            more.forEach(address -> greet(address).ifPresent(this::visit));
+            more.forEach(this::visit);
         } while (!more.isEmpty());
         for (Map.Entry<PeerId, AdminException> failure : failures.entrySet()) {
             if (!survivors.isFenced(failure.getKey())) {
@@ -69,29 +71,30 @@ final class SurvivorCensus {
         return survivors;
     }
 
-    private Optional<JsonNode> greet(String address) {
+    private Optional<NodeOps.Hello> greet(String address) {
         try {
-            return Optional.of(calls.call(address, "hello", ClusterCalls.none(), ClusterCalls.STEP));
+            return Optional.of(calls.call(address, NodeOps.HELLO, EMPTY, ClusterCalls.STEP));
         } catch (AdminException silent) {
             Attempts.rethrowIfDenied(silent);
             return Optional.empty(); // The plan is refused unless it is named as lost.
         }
     }
 
-    private void visit(JsonNode hello) {
-        if (!hello.path("cluster").isTextual() || hello.has("dismissed")) {
-            return;
-        }
-        PeerId peer = PeerId.parse(hello.path("peer").asText());
-        String address = hello.path("address").asText();
-        ObjectNode arguments = ClusterCalls.none().put("dryRun", true).set("lost", RecoveryProtocol.texts(named));
+    private void visit(String address) {
+        greet(address)
+                .filter(hello ->
+                        hello.cluster().isPresent() && hello.dismissed().isEmpty())
+                .ifPresent(hello -> visit(hello.peer(), hello.address()));
+    }
+
+    private void visit(PeerId peer, String address) {
         try {
-            JsonNode inventory = calls.call(
-                    address,
+            NodeInventory inventory = calls.call(
+                    new Peer(peer, address, Role.VOTER),
                     RecoveryProtocol.INVENTORY,
-                    addressedTo(peer, arguments),
+                    new RecoveryProtocol.Survey(true, named, Optional.of(peer)),
                     ClusterCalls.remaining(calls.deadline()));
-            reports.put(peer, new NodeReport(peer, address, NodeInventory.read(inventory), membersAt(address)));
+            reports.put(peer, new NodeReport(peer, address, inventory, membersAt(address)));
         } catch (AdminException e) {
             failures.put(
                     peer,
@@ -106,11 +109,8 @@ final class SurvivorCensus {
 
     private List<Peer> membersAt(String address) {
         try {
-            return MembersOperations.read(calls.call(
-                            address,
-                            AdminProtocol.MEMBERS,
-                            ClusterCalls.none(),
-                            ClusterCalls.remaining(calls.deadline())))
+            return MembersOperations.read(
+                            calls.call(address, NodeOps.MEMBERS, EMPTY, ClusterCalls.remaining(calls.deadline())))
                     .members()
                     .stream()
                     .map(status ->
@@ -122,10 +122,5 @@ final class SurvivorCensus {
             }
             throw e;
         }
-    }
-
-    /** Returns a copy of the arguments that any other peer refuses. */
-    static ObjectNode addressedTo(PeerId peer, ObjectNode arguments) {
-        return AdminRecipient.name(peer.node(), arguments).put("peer", peer.toString());
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.authority.ShardFact;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.recovery.NodeInventory;
 import io.quorate.statemachine.cluster.recovery.NodeKnowledge;
 import io.quorate.statemachine.cluster.recovery.RecoveryIntent;
@@ -109,7 +110,11 @@ class SurvivorsTest {
                     Set.of(),
                     intent,
                     outdated ? Optional.empty() : Optional.of(knowledge));
-            return new NodeReport(self.id(), self.address(), NodeInventory.read(inventory.write()), peers(members));
+            return new NodeReport(
+                    self.id(),
+                    self.address(),
+                    AdminJson.read(AdminJson.write(inventory), NodeInventory.class),
+                    peers(members));
         }
     }
 

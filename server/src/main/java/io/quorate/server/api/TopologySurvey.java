@@ -7,6 +7,7 @@ import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.server.api.ApiViews.TopologyView;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.MetadataCopy;
@@ -191,10 +192,18 @@ final class TopologySurvey implements AutoCloseable {
         planner.start(
                 changed ? Duration.ZERO : PLANNER_INTERVAL,
                 () -> new PlannerReport(
-                        FailoverJson.readStatus(
-                                calls.call(address, FailoverModule.STATUS, arguments, ClusterCalls.STEP)),
-                        FailoverJson.readHistory(
-                                calls.call(address, FailoverModule.HISTORY, arguments, ClusterCalls.STEP))));
+                        calls.call(
+                                        address,
+                                        FailoverModule.STATUS,
+                                        AdminJson.read(arguments, FailoverJson.Query.class),
+                                        ClusterCalls.STEP)
+                                .value(),
+                        calls.call(
+                                        address,
+                                        FailoverModule.HISTORY,
+                                        AdminJson.read(arguments, FailoverJson.Query.class),
+                                        ClusterCalls.STEP)
+                                .value()));
         return planner.await().value();
     }
 

@@ -173,7 +173,10 @@ class RecoveryKillTest {
                                 .as(nodes.process(node)::output)
                                 .isTrue();
                         return client.call(
-                                        nodes.address(node), RecoveryProtocol.INVENTORY, ClusterCalls.none(), TIMEOUT)
+                                        nodes.address(node),
+                                        RecoveryProtocol.INVENTORY.name(),
+                                        ClusterCalls.none(),
+                                        TIMEOUT)
                                 .has("replicas");
                     });
         } catch (IOException e) {

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -221,9 +220,9 @@ class GossipShardTest {
         String leader = admin.leader(MetadataShard.ID).path("address").asText();
 
         try (AdminClient client = new AdminClient(Optional.empty())) {
-            assertThatThrownBy(() -> client.call(leader, AdminProtocol.ROSTER_CHANGE, outdated, TIMEOUT))
+            assertThatThrownBy(() -> client.call(leader, "roster.change", outdated, TIMEOUT))
                     .hasMessageContaining("changed during the handover");
-            assertThatThrownBy(() -> client.call(nodes.address("n3"), AdminProtocol.ROSTER_DROP, outdated, TIMEOUT))
+            assertThatThrownBy(() -> client.call(nodes.address("n3"), "roster.drop", outdated, TIMEOUT))
                     .hasMessageContaining("added to the shard again");
         }
         awaitConverged(ALL, 3);

@@ -3,8 +3,8 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ShardRestore;
@@ -76,7 +76,7 @@ class RestoreTest {
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 ShardRestore first = restore(admin, archive, 55);
-                JsonNode reserved = first.reserve(SHARD, List.of(), 3, SuiteEngine.consensus());
+                ShardRecord reserved = first.reserve(SHARD, List.of(), 3, SuiteEngine.consensus());
                 assertThatThrownBy(() -> first.load(reserved)).hasMessageContaining("out of order");
                 assertThat(nodes.node("n1").host().orElseThrow().find(SHARD)).isEmpty();
 

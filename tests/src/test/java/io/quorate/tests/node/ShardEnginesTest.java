@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.logapp.LogApplication;
@@ -167,8 +168,8 @@ class ShardEnginesTest {
         try (AdminClient raw = new AdminClient(Optional.empty())) {
             raw.call(
                     peer.address(),
-                    "shard.open",
-                    DescriptorJson.opening(real.withConsensus(Consensus.RAFT), false),
+                    ShardOps.OPEN,
+                    ShardOps.Open.of(real.withConsensus(Consensus.RAFT), false),
                     Nodes.PATIENCE);
             ObjectNode put = DescriptorJson.object().put("shard", shard.value());
             put.set("peer", DescriptorJson.write(peer));

@@ -12,6 +12,9 @@ import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryIntent;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
@@ -121,7 +124,7 @@ class UnlistedSurvivorTest {
                 .toList();
         ObjectNode run = ClusterCalls.none()
                 .put("run", "test")
-                .set("intent", new RecoveryIntent(next.get(0).peers(), next, false).write());
+                .set("intent", AdminJson.write(new RecoveryIntent(next.get(0).peers(), next, false)));
         call("n1", RecoveryProtocol.DECLARE, run);
         for (ShardDescriptor shard : next) {
             run.set("next", DescriptorJson.write(shard));
@@ -139,8 +142,10 @@ class UnlistedSurvivorTest {
         assertThat(cluster.host("n1").find(merged)).isEmpty();
     }
 
-    private JsonNode call(String node, String operation, ObjectNode arguments) {
-        return NodeModules.calls(cluster.admin).call(cluster.nodes.address(node), operation, arguments, Nodes.PATIENCE);
+    private JsonNode call(String node, AdminOperation<?, ?> operation, ObjectNode arguments) {
+        try (AdminClient client = new AdminClient(Optional.empty())) {
+            return client.call(cluster.nodes.address(node), operation.name(), arguments, Nodes.PATIENCE);
+        }
     }
 
     @Test
@@ -203,11 +208,7 @@ class UnlistedSurvivorTest {
         cluster.start("n1");
         try (ClusterAdmin admin = cluster.nodes.admin()) {
             ClusterCalls calls = NodeModules.calls(admin);
-            calls.onLeader(
-                    ShardId.METADATA,
-                    "shards.remove",
-                    ClusterCalls.none().put("shard", shard.value()),
-                    calls.deadline());
+            calls.onMetadata(ShardOps.REMOVE, new ShardOps.Name(shard.value(), Optional.empty()));
         }
         cluster.start("n2 n3");
         PeerId lost = cluster.nodes.node("n1").identity().peer();

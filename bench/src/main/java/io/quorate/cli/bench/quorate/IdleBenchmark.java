@@ -1,6 +1,5 @@
 package io.quorate.cli.bench.quorate;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.bench.measure.CpuMeter;
 import io.quorate.cli.bench.measure.CpuSplit;
 import io.quorate.cli.bench.system.ServerProcess;
@@ -12,7 +11,7 @@ import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -96,19 +95,18 @@ public record IdleBenchmark(
             // The shards are alike, so the nodes check the engine and its options only for the first.
             new ShardCreation(calls, log::info).reserve(request(from, consensus), calls.deadline());
             for (int number = from + 1; number < to; number++) {
-                calls.onLeader(ShardId.METADATA, "shards.create", request(number, consensus), calls.deadline());
+                calls.onMetadata(ShardOps.CREATE, request(number, consensus));
             }
             for (int number = from; number < to; number++) {
-                calls.leader(shard(number), calls.deadline());
+                calls.awaitLeader(shard(number), calls.deadline());
             }
         }
     }
 
-    private static ObjectNode request(int number, Consensus consensus) {
+    private static ShardOps.Create request(int number, Consensus consensus) {
         List<NodeId> leaderFirst = new ArrayList<>(NodeProcesses.ids(1, NODES));
         Collections.rotate(leaderFirst, number);
-        return DescriptorJson.putConsensus(
-                ShardCreation.arguments(shard(number), "kv", false, leaderFirst, NODES), consensus);
+        return ShardOps.Create.of(shard(number), "kv", false, leaderFirst, NODES, consensus);
     }
 
     @SuppressWarnings("checkstyle:Sleep") // The idle time is what is measured.

@@ -11,6 +11,7 @@ import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ShardRestore;
@@ -156,7 +157,7 @@ public final class ShipBenchmark {
         long begin = System.nanoTime();
         ShardRestore restore = new ShardRestore(
                 admin, archive, place.toAbsolutePath().toString(), ArchiveRestore.Until.END, (applied, bytes) -> {});
-        JsonNode reserved = restore.reserve(RESTORED, List.of(new NodeId("n2")), 1);
+        ShardRecord reserved = restore.reserve(RESTORED, List.of(new NodeId("n2")), 1);
         restore.load(reserved);
         long durable = System.nanoTime();
         restore.open(reserved);

@@ -1,6 +1,5 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
@@ -10,6 +9,7 @@ import io.quorate.cli.command.support.Output;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.plan.FailoverPolicy;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -60,9 +60,9 @@ public final class FailoverCommand extends CommandGroup {
         @Mixin
         private Output output;
 
-        final <T> void print(Function<FailoverAdmin, T> call, Function<T, JsonNode> json, Function<T, String> text) {
+        final <T> void print(Function<FailoverAdmin, T> call, Function<T, Record> json, Function<T, String> text) {
             T result = cluster.admin(output::progress, admin -> call.apply(FailoverAdmin.of(admin)));
-            output.print(json.apply(result), text.apply(result));
+            output.print(AdminJson.write(json.apply(result)), text.apply(result));
         }
 
         final void change(Function<FailoverAdmin, FailoverPolicy> call) {

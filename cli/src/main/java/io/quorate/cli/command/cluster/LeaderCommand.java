@@ -1,14 +1,15 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.LeaderMove;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.topology.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,16 +43,15 @@ public final class LeaderCommand extends CommandGroup {
     static final class Show extends OnOneShard implements Runnable {
         @Override
         public void run() {
-            JsonNode leader = cluster().admin(output()::progress, admin -> admin.leader(shard()));
-            if (ClusterCalls.isMultiMaster(leader)) {
+            ReplicaStatus leader =
+                    cluster().admin(output()::progress, admin -> admin.typed().leader(shard()));
+            if (leader.isMultiMaster()) {
                 throw new CommandFailure(
                         ExitCode.REFUSED, AdminProtocol.needsLeader(shard()).getMessage());
             }
             output().print(
-                            leader,
-                            leader.path("self").asText() + " at "
-                                    + leader.path("address").asText() + ", epoch "
-                                    + leader.path("epoch").asLong());
+                            AdminJson.write(leader),
+                            leader.self() + " at " + leader.address() + ", epoch " + leader.epoch());
         }
     }
 
@@ -69,7 +69,7 @@ public final class LeaderCommand extends CommandGroup {
 
         @Override
         public void run() {
-            cluster().admin(output()::progress, admin -> admin.transferLeadership(shard(), node));
+            cluster().admin(output()::progress, admin -> admin.typed().transferLeadership(shard(), node));
             output().print(
                             Map.of("shard", shard().value(), "leader", node.value()),
                             "shard " + shard() + " is led by " + node);
@@ -100,17 +100,19 @@ public final class LeaderCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            JsonNode answer = cluster.admin(output::progress, admin -> admin.balanceLeaders(dryRun));
+            List<LeaderMove> moves =
+                    cluster.admin(output::progress, admin -> admin.typed().balanceLeaders(dryRun));
             List<String> lines = new ArrayList<>();
             boolean failed = false;
-            for (JsonNode move : answer.path("moves")) {
-                failed |= move.has("error");
-                lines.add("shard " + move.path("shard").asText() + " from "
-                        + move.path("from").asText() + " to " + move.path("to").asText()
-                        + (move.has("error") ? ": " + move.path("error").asText() : ""));
+            for (LeaderMove move : moves) {
+                failed |= move.error().isPresent();
+                lines.add("shard " + move.shard() + " from "
+                        + move.from() + " to " + move.to()
+                        + move.error().map(why -> ": " + why).orElse(""));
             }
             output.print(
-                    answer, lines.isEmpty() ? "leaders are spread evenly" : String.join(System.lineSeparator(), lines));
+                    AdminJson.write(Map.of("moves", moves)),
+                    lines.isEmpty() ? "leaders are spread evenly" : String.join(System.lineSeparator(), lines));
             return (failed ? ExitCode.PARTLY : ExitCode.OK).status();
         }
     }

@@ -2,6 +2,7 @@ package io.quorate.cli.command.cluster;
 
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.MembersOperations;
 import io.quorate.topology.NodeId;
@@ -42,7 +43,7 @@ public final class MembersCommand implements Runnable {
     @Override
     public void run() {
         MembershipView view = cluster.admin(output::progress, ClusterAdmin::membership);
-        output.print(MembersOperations.write(view), text(view));
+        output.print(AdminJson.write(MembersOperations.write(view)), text(view));
     }
 
     static String text(MembershipView view) {

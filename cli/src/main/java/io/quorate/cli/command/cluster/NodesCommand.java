@@ -1,21 +1,26 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.cluster.metadata.NodeInfo;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.node.TypedAdmin;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.wal.stripe.chunk.ChunkUse;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,81 +73,63 @@ public final class NodesCommand extends CommandGroup {
         @Mixin
         private Output output;
 
+        private record Row(
+                NodeId node,
+                PeerId peer,
+                String address,
+                @IfSet String zone,
+                ChunkUse chunks,
+                boolean answers,
+                Optional<String> problem,
+                List<String> shards) {
+            String text() {
+                String member = shards.isEmpty()
+                        ? "member of no shard"
+                        : "member of " + String.join(", ", new TreeSet<>(shards));
+                return String.format(
+                        "%-10s %-10s %-22s %-36s %s%s%n",
+                        node,
+                        zone.isEmpty() ? "-" : zone,
+                        address,
+                        peer,
+                        chunks == ChunkUse.NORMAL ? "" : "chunks: " + chunks + "; ",
+                        problem.map(why -> "does not answer; " + member + ": " + why)
+                                .orElse(member));
+            }
+        }
+
         @Override
         public void run() {
-            ObjectNode nodes = cluster.admin(output::progress, ListNodes::look);
-            StringBuilder text = new StringBuilder();
-            for (JsonNode node : nodes.path("nodes")) {
-                text.append(String.format(
-                        "%-10s %-10s %-22s %-36s %s%s%n",
-                        node.path("node").asText(),
-                        node.path("zone").asText("-"),
-                        node.path("address").asText(),
-                        node.path("peer").asText(),
-                        chunks(node),
-                        node.path("answers").asBoolean()
-                                ? shards(node)
-                                : "does not answer; " + shards(node) + ": "
-                                        + node.path("problem").asText()));
-            }
-            output.print(nodes, text.toString().stripTrailing());
+            List<Row> nodes = cluster.admin(output::progress, admin -> {
+                TypedAdmin.Look look = admin.typed().look();
+                List<ShardInfo> shards = admin.typed().shards();
+                return admin.typed().nodes().stream()
+                        .map(node -> describe(node, shards, problem(node, look)))
+                        .toList();
+            });
+            String text = nodes.stream().map(Row::text).collect(Collectors.joining());
+            output.print(AdminJson.write(Map.of("nodes", nodes)), text.stripTrailing());
         }
 
-        private static String chunks(JsonNode node) {
-            String use = node.path("chunks").asText();
-            return use.equals(ChunkUse.NORMAL.toString()) ? "" : "chunks: " + use + "; ";
+        private static Row describe(NodeInfo it, List<ShardInfo> shards, Optional<String> problem) {
+            NodeId node = it.peer().node();
+            List<String> names = shards.stream()
+                    .map(ShardInfo::descriptor)
+                    .filter(shard -> shard.peers().stream()
+                            .anyMatch(peer -> peer.id().node().equals(node)))
+                    .map(shard -> shard.shard().value())
+                    .toList();
+            return new Row(node, it.peer(), it.address(), it.zone(), it.chunks(), problem.isEmpty(), problem, names);
         }
 
-        private static String shards(JsonNode node) {
-            TreeSet<String> names = new TreeSet<>();
-            node.path("shards").forEach(shard -> names.add(shard.asText()));
-            return names.isEmpty() ? "member of no shard" : "member of " + String.join(", ", names);
-        }
-
-        private static ObjectNode look(ClusterAdmin admin) {
-            Map<String, JsonNode> statuses = new HashMap<>();
-            admin.status().forEach(status -> statuses.put(status.path("address").asText(), status));
-            JsonNode shards = admin.shards();
-            ObjectNode all = JsonNodeFactory.instance.objectNode();
-            all.putArray("nodes");
-            for (JsonNode known : admin.nodes().path("nodes")) {
-                all.withArray("/nodes").add(describe(known, shards, statuses));
-            }
-            return all;
-        }
-
-        private static ObjectNode describe(JsonNode known, JsonNode shards, Map<String, JsonNode> statuses) {
-            String peer = known.path("peer").asText();
-            String address = known.path("address").asText();
-            String name = peer.split("\\.")[0];
-            ObjectNode node = JsonNodeFactory.instance.objectNode();
-            node.put("node", name).put("peer", peer).put("address", address);
-            if (known.has("zone")) {
-                node.set("zone", known.path("zone"));
-            }
-            node.put("chunks", known.path("chunks").asText(ChunkUse.NORMAL.toString()));
-            JsonNode status = statuses.get(address);
-            String now = status == null ? "" : status.path("peer").asText();
-            node.put("answers", now.equals(peer));
-            if (!now.equals(peer)) {
-                node.put("problem", problem(status, now));
-            }
-            node.putArray("shards");
-            for (JsonNode record : shards.path("shards")) {
-                for (JsonNode member : record.path("descriptor").path("peers")) {
-                    if (member.path("id").asText().startsWith(name + ".")) {
-                        node.withArray("/shards").add(record.path("descriptor").path("shard"));
-                    }
-                }
-            }
-            return node;
-        }
-
-        private static String problem(JsonNode status, String now) {
-            if (status == null) {
-                return "it was not asked";
-            }
-            return now.isEmpty() ? Failures.plain(status.path("error").asText()) : now + " is at its address by now";
+        private static Optional<String> problem(NodeInfo known, TypedAdmin.Look look) {
+            Optional<PeerId> now = look.nodes().stream()
+                    .filter(status -> status.address().equals(known.address()))
+                    .map(NodeStatus::peer)
+                    .findFirst();
+            return now.isEmpty()
+                    ? Optional.of(Failures.plain(look.silent().getOrDefault(known.address(), "it was not asked")))
+                    : now.filter(peer -> !peer.equals(known.peer())).map(peer -> peer + " is at its address by now");
         }
     }
 
@@ -176,9 +163,12 @@ public final class NodesCommand extends CommandGroup {
             Peer added = cluster.admin(output::progress, admin -> admin.addNode(address));
             output.print(
                     Map.of(
-                            "node", added.id().node().value(),
-                            "peer", added.id().toString(),
-                            "address", added.address()),
+                            "node",
+                            added.id().node().value(),
+                            "peer",
+                            added.id().toString(),
+                            "address",
+                            added.address()),
                     "node " + added.id().node() + " at " + added.address() + " is part of the cluster");
         }
     }
@@ -229,8 +219,9 @@ public final class NodesCommand extends CommandGroup {
             if (none == (zone != null)) {
                 throw new ParameterException(spec.commandLine(), "name a ZONE, or say --none");
             }
-            JsonNode placed = cluster.admin(output::progress, admin -> admin.placeNode(node, none ? "" : zone));
-            output.print(placed, "node " + node + " is in " + (none ? "no zone" : "zone " + zone));
+            NodeInfo placed =
+                    cluster.admin(output::progress, admin -> admin.typed().placeNode(node, none ? "" : zone));
+            output.print(AdminJson.write(placed), "node " + node + " is in " + (none ? "no zone" : "zone " + zone));
         }
     }
 
@@ -263,7 +254,7 @@ public final class NodesCommand extends CommandGroup {
 
         @Override
         public void run() {
-            cluster.admin(output::progress, admin -> admin.useNode(node, use));
+            cluster.admin(output::progress, admin -> admin.typed().useNode(node, use));
             String gets =
                     switch (use) {
                         case NORMAL -> "gets chunks as any other";
@@ -307,19 +298,19 @@ public final class NodesCommand extends CommandGroup {
 
         @Override
         public void run() {
-            JsonNode removed = cluster.admin(output::progress, admin -> {
-                JsonNode known = admin.removableNode(node);
-                if (!known.path("state").asText().equals("REMOVED")) {
+            NodeInfo removed = cluster.admin(output::progress, admin -> {
+                NodeInfo known = admin.typed().removableNode(node);
+                if (known.isRegistered()) {
                     Confirmation.of(output)
                             .require(
                                     confirmed,
-                                    "node " + known.path("peer").asText() + " at "
-                                            + known.path("address").asText()
+                                    "node " + known.peer() + " at "
+                                            + known.address()
                                             + " is removed for good: what is on its disk will never be used again");
                 }
-                return admin.removeNode(node);
+                return admin.typed().removeNode(node);
             });
-            output.print(removed, "node " + node + " is removed from the cluster");
+            output.print(AdminJson.write(removed), "node " + node + " is removed from the cluster");
         }
     }
 }

@@ -1,14 +1,16 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import java.util.Collections;
@@ -61,27 +63,24 @@ public final class PeersCommand extends CommandGroup {
         }
 
         void change(Consumer<ClusterAdmin> change) {
-            JsonNode leader = cluster.admin(output::progress, admin -> {
+            ReplicaStatus leader = cluster.admin(output::progress, admin -> {
                 change.accept(admin);
-                return admin.leader(shard);
+                return admin.typed().leader(shard);
             });
             StringBuilder text = new StringBuilder();
-            for (JsonNode peer : leader.path("peers")) {
-                boolean leads = leader.path("leads").asBoolean()
-                        && peer.path("id").asText().equals(leader.path("self").asText());
+            for (Peer peer : leader.peers()) {
+                boolean leads = leader.leads() && peer.id().equals(leader.self());
                 text.append(String.format(
-                        "%-36s %-22s %s%s%n",
-                        peer.path("id").asText(),
-                        peer.path("address").asText(),
-                        peer.path("role").asText(),
-                        leads ? ", leads" : ""));
+                        "%-36s %-22s %s%s%n", peer.id(), peer.address(), peer.role(), leads ? ", leads" : ""));
             }
             if (shard.equals(ShardId.METADATA)) {
                 MetadataVoters.warn(
-                        Collections.frequency(leader.path("peers").findValuesAsText("role"), "VOTER"), output);
+                        Collections.frequency(
+                                leader.peers().stream().map(Peer::role).toList(), Role.VOTER),
+                        output);
             }
             output.print(
-                    Map.of("shard", shard.value(), "peers", leader.path("peers")),
+                    Map.of("shard", shard.value(), "peers", AdminJson.write(leader.peers())),
                     text.toString().stripTrailing());
         }
     }

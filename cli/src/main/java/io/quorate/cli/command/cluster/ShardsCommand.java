@@ -1,23 +1,26 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ConflictOptions;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.LogVersions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,11 +55,10 @@ import picocli.CommandLine.Parameters;
         })
 public final class ShardsCommand extends CommandGroup {
     /** Names of the nodes that have a shard, each behind a space. */
-    private static String members(JsonNode record) {
-        StringBuilder members = new StringBuilder();
-        record.path("descriptor").path("peers").forEach(peer -> members.append(' ')
-                .append(peer.path("id").asText().split("\\.")[0]));
-        return members.toString();
+    private static String members(ShardInfo record) {
+        return record.descriptor().peers().stream()
+                .map(peer -> " " + peer.id().node())
+                .collect(Collectors.joining());
     }
 
     /** Lists. */
@@ -75,44 +77,43 @@ public final class ShardsCommand extends CommandGroup {
         @Mixin
         private Output output;
 
+        private record Row(@JsonUnwrapped ShardInfo record, Optional<LogVersions> versions, String consensus) {}
+
         @Override
         public void run() {
-            JsonNode shards = cluster.admin(output::progress, ListShards::withVersions);
+            List<Row> shards = cluster.admin(output::progress, ListShards::withVersions);
             StringBuilder text = new StringBuilder();
-            for (JsonNode record : shards.path("shards")) {
-                JsonNode descriptor = record.path("descriptor");
-                Consensus consensus = DescriptorJson.readConsensus(descriptor);
-                ((ObjectNode) record).put("consensus", consensus.engine());
+            for (Row row : shards) {
+                ShardDescriptor descriptor = row.record().descriptor();
                 text.append(String.format(
                         "%-20s %-8s version %-4s generation %-4d %-9s %-6s on%s%n",
-                        descriptor.path("shard").asText(),
-                        descriptor.path("application").asText(),
-                        record.path("versions").path("applyVersion").asText("?"),
-                        descriptor.path("generation").asLong(),
-                        record.path("state").asText(),
-                        consensus,
-                        members(record)));
+                        descriptor.shard(),
+                        descriptor.application(),
+                        row.versions()
+                                .map(its -> String.valueOf(its.applyVersion()))
+                                .orElse("?"),
+                        descriptor.generation().value(),
+                        row.record().state(),
+                        descriptor.consensus(),
+                        members(row.record())));
             }
-            output.print(shards, text.toString().stripTrailing());
+            output.print(
+                    AdminJson.write(Map.of("shards", shards)), text.toString().stripTrailing());
         }
 
         /** The versions in force are the leaders' to tell; a shard without a leader has none here. */
-        private static JsonNode withVersions(ClusterAdmin admin) {
-            Map<String, JsonNode> versions = new HashMap<>();
-            for (JsonNode node : admin.status()) {
-                for (JsonNode replica : node.path("shards")) {
-                    if (ClusterCalls.knowsMembers(replica)) {
-                        versions.put(replica.path("shard").asText(), replica.path("versions"));
-                    }
-                }
-            }
-            JsonNode shards = admin.shards();
-            for (JsonNode record : shards.path("shards")) {
-                String shard = record.path("descriptor").path("shard").asText();
-                Optional.ofNullable(versions.get(shard))
-                        .ifPresent(found -> ((ObjectNode) record).set("versions", found));
-            }
-            return shards;
+        private static List<Row> withVersions(ClusterAdmin admin) {
+            Map<ShardId, Optional<LogVersions>> versions = new HashMap<>();
+            admin.typed().status().stream()
+                    .flatMap(node -> node.shards().stream())
+                    .filter(ReplicaStatus::knowsMembers)
+                    .forEach(replica -> versions.put(replica.shard(), replica.versions()));
+            return admin.typed().shards().stream()
+                    .map(record -> new Row(
+                            record,
+                            versions.getOrDefault(record.descriptor().shard(), Optional.empty()),
+                            record.descriptor().consensus().engine()))
+                    .toList();
         }
     }
 
@@ -175,11 +176,12 @@ public final class ShardsCommand extends CommandGroup {
         @Override
         public void run() {
             Consensus consensus = conflicts.apply(engine.consensus());
-            JsonNode created = cluster.admin(
-                    output::progress, admin -> admin.createShard(shard, application, nodes, replicas, consensus));
-            boolean existed = created.path("state").asText().equals("ACTIVE");
+            ShardInfo created = cluster.admin(output::progress, admin -> admin.typed()
+                    .createShard(shard, application, nodes, replicas, consensus));
+            boolean existed = created.state() == ShardInfo.State.ACTIVE;
             output.print(
-                    created, "shard " + shard + (existed ? " exists already, on" + members(created) : " is ready"));
+                    AdminJson.write(created),
+                    "shard " + shard + (existed ? " exists already, on" + members(created) : " is ready"));
         }
     }
 }

@@ -1,10 +1,12 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,9 +61,9 @@ final class ShardsRemoveCommand implements Runnable {
 
     /** What goes with the shard; empty if it is not there. */
     private Optional<String> loss(ClusterAdmin admin) {
-        for (JsonNode record : admin.shards().path("shards")) {
-            JsonNode descriptor = record.path("descriptor");
-            if (descriptor.path("shard").asText().equals(shard.value())) {
+        for (ShardInfo record : admin.typed().shards()) {
+            ShardDescriptor descriptor = record.descriptor();
+            if (descriptor.shard().equals(shard)) {
                 List<String> routes = admin.topology().routesTo(shard);
                 String routed =
                         routes.isEmpty() ? "" : "; these routes still send keys to it: " + String.join(", ", routes);
@@ -71,27 +73,19 @@ final class ShardsRemoveCommand implements Runnable {
         return Optional.empty();
     }
 
-    private String text(JsonNode descriptor, OptionalLong lastLsn) {
+    private String text(ShardDescriptor descriptor, OptionalLong lastLsn) {
         List<String> nodes = new ArrayList<>();
-        descriptor
-                .path("peers")
-                .forEach(peer -> nodes.add(peer.path("id").asText().split("\\.")[0]));
+        descriptor.peers().forEach(peer -> nodes.add(peer.id().node().value()));
         return "shard " + shard + " (application "
-                + descriptor.path("application").asText() + ", on "
+                + descriptor.application() + ", on "
                 + String.join(", ", nodes) + ") is lost for good, with its log and state"
                 + (lastLsn.isPresent() ? ", up to lsn " + lastLsn.getAsLong() : "");
     }
 
     private OptionalLong lastLsn(ClusterAdmin admin) {
-        OptionalLong last = OptionalLong.empty();
-        for (JsonNode node : admin.status()) {
-            for (JsonNode replica : node.path("shards")) {
-                if (replica.path("shard").asText().equals(shard.value())) {
-                    long lsn = replica.path("appliedLsn").asLong();
-                    last = OptionalLong.of(Math.max(lsn, last.orElse(0)));
-                }
-            }
-        }
-        return last;
+        return admin.typed().status().stream()
+                .flatMap(node -> node.replica(shard).stream())
+                .mapToLong(ReplicaStatus::appliedLsn)
+                .max();
     }
 }

@@ -1,10 +1,11 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.cluster.metadata.SkipInfo;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
@@ -73,8 +74,9 @@ final class ShardsSkipCommand implements Runnable {
     @Override
     public void run() {
         Confirmation.of(output).require(confirmed, loss());
-        JsonNode record = cluster.admin(output::progress, admin -> admin.skipEntry(shard, lsn, Set.copyOf(without)));
-        output.print(record, "entry " + lsn + " of shard " + shard + " is skipped on all replicas");
+        SkipInfo record =
+                cluster.admin(output::progress, admin -> admin.typed().skipEntry(shard, lsn, Set.copyOf(without)));
+        output.print(AdminJson.write(record), "entry " + lsn + " of shard " + shard + " is skipped on all replicas");
     }
 
     private String loss() {

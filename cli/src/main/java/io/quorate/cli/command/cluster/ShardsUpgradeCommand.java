@@ -1,10 +1,12 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.LogVersions;
 import java.util.OptionalInt;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,36 +56,30 @@ final class ShardsUpgradeCommand implements Runnable {
     @Override
     public void run() {
         OptionalInt wanted = applyVersion == null ? OptionalInt.empty() : OptionalInt.of(applyVersion);
-        JsonNode answer = cluster.admin(output::progress, admin -> admin.upgradeShard(shard, wanted, dryRun));
-        output.print(answer, text(answer));
+        Upgrade answer = cluster.admin(output::progress, admin -> admin.typed().upgradeShard(shard, wanted, dryRun));
+        output.print(AdminJson.write(answer), text(answer));
     }
 
-    private String text(JsonNode answer) {
-        JsonNode before = answer.path("before");
-        JsonNode after = answer.path("wanted");
-        String step = step(before, after, "applyVersion", "apply version")
-                + (before.path("featureLevel").equals(after.path("featureLevel"))
+    private String text(Upgrade answer) {
+        LogVersions before = answer.before();
+        LogVersions after = answer.wanted();
+        String step = "from apply version " + before.applyVersion() + " to " + after.applyVersion()
+                + (before.featureLevel() == after.featureLevel()
                         ? ""
-                        : ", and " + step(before, after, "featureLevel", "feature level"));
-        if (!answer.path("objections").isEmpty()) {
+                        : ", and from feature level " + before.featureLevel() + " to " + after.featureLevel());
+        if (!answer.objections().isEmpty()) {
             StringBuilder text = new StringBuilder("shard " + shard + " cannot go " + step + ":");
-            answer.path("objections")
+            answer.objections()
                     .forEach(why ->
-                            text.append(System.lineSeparator()).append("  ").append(why.asText()));
+                            text.append(System.lineSeparator()).append("  ").append(why));
             return text.toString();
         }
-        if (answer.path("raised").asBoolean()) {
+        if (answer.raised()) {
             return "shard " + shard + " went " + step + " at lsn "
-                    + answer.path("lsn").asLong();
+                    + answer.lsn().orElseThrow();
         }
         return before.equals(after)
-                ? "shard " + shard + " is at apply version "
-                        + before.path("applyVersion").asInt() + " already"
+                ? "shard " + shard + " is at apply version " + before.applyVersion() + " already"
                 : "shard " + shard + " can go " + step;
-    }
-
-    private static String step(JsonNode before, JsonNode after, String field, String name) {
-        return "from " + name + " " + before.path(field).asInt() + " to "
-                + after.path(field).asInt();
     }
 }

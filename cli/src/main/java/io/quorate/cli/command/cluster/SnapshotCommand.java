@@ -1,9 +1,11 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.statemachine.cluster.admin.EachReplica;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -40,19 +42,26 @@ public final class SnapshotCommand extends CommandGroup {
     public static final class Take extends OnOneShard implements Callable<Integer> {
         @Override
         public Integer call() {
-            Map<String, JsonNode> taken = cluster().admin(output()::progress, admin -> admin.checkpoint(shard()));
+            Map<String, ReplicaResult<Logged>> taken =
+                    cluster().admin(output()::progress, admin -> admin.typed().checkpoint(shard()));
             StringBuilder text = new StringBuilder();
             taken.forEach((node, answer) -> text.append(String.format(
                     "%-10s %s%n",
-                    node, answer.has("error") ? answer.path("error").asText() : "lsn " + answer.path("lsn"))));
+                    node,
+                    answer.reply()
+                            .map(at -> "lsn " + at.lsn())
+                            .or(answer::error)
+                            .orElseThrow())));
             output().print(
-                            Map.of("shard", shard().value(), "nodes", taken),
+                            Map.of("shard", shard().value(), "nodes", EachReplica.json(taken)),
                             text.toString().stripTrailing());
             return code(taken.values()).status();
         }
 
-        public static ExitCode code(Collection<JsonNode> answers) {
-            long failed = answers.stream().filter(answer -> answer.has("error")).count();
+        public static ExitCode code(Collection<ReplicaResult<Logged>> answers) {
+            long failed = answers.stream()
+                    .filter(answer -> answer.error().isPresent())
+                    .count();
             return failed == 0 ? ExitCode.OK : failed < answers.size() ? ExitCode.PARTLY : ExitCode.UNAVAILABLE;
         }
     }

@@ -13,7 +13,6 @@ import io.quorate.cli.command.support.Outage;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.logapp.LogPage;
 import io.quorate.statemachine.subscribe.SameShard;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -244,8 +243,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     private Optional<ShardDescriptor> findAgain() throws InterruptedException {
         try {
             return Optional.of(cluster().admin(trouble -> {}, FOLLOW_PATIENCE, admin -> {
-                String peer = admin.leader(shard()).path("self").asText();
-                leader = Optional.of(PeerId.parse(peer).node().value());
+                leader = Optional.of(admin.typed().leader(shard()).node().value());
                 return admin.find(shard());
             }));
         } catch (RuntimeException e) {

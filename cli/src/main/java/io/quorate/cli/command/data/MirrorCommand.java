@@ -110,7 +110,7 @@ public final class MirrorCommand extends OnOneShard implements Runnable {
         ShardDescriptor from = cluster().find(output()::progress, shard());
         ShardKinds.require(from, KvApplication.NAME);
         SlotCommand slot = SlotCommand.of(Operation.CREATE, name);
-        cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), slot));
+        cluster().admin(output()::progress, admin -> admin.typed().changeSlot(shard(), slot));
         ShardId target = into == null ? shard() : into;
         Outage outage = new Outage("mirror");
         Lsn[] reached = {Lsn.ZERO};

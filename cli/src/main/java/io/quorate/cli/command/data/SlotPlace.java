@@ -1,9 +1,9 @@
 package io.quorate.cli.command.data;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.logapp.LogPage;
 import io.quorate.statemachine.subscribe.SameShard;
 import io.quorate.topology.ShardDescriptor;
@@ -35,14 +35,14 @@ final class SlotPlace {
 
     /** The first entry to read. */
     Lsn begin() {
-        for (JsonNode found :
-                cluster.admin(trouble -> {}, admin -> admin.slots(shard)).path("slots")) {
-            if (found.path("name").asText().equals(slot)) {
-                String condition = found.path("condition").asText();
+        for (SlotInfo found :
+                cluster.admin(trouble -> {}, admin -> admin.typed().slots(shard))) {
+            if (found.name().equals(slot)) {
+                String condition = found.condition();
                 if (!condition.equals("active")) {
                     throw new CommandFailure(ExitCode.REFUSED, "slot " + slot + " is " + condition);
                 }
-                confirmed = found.path("confirmed").asLong();
+                confirmed = found.confirmed();
                 return new Lsn(confirmed + 1);
             }
         }
@@ -68,10 +68,8 @@ final class SlotPlace {
         long last = next.value() - 1;
         if (isNews && last > confirmed && (atOnce || System.nanoTime() - confirmedNanos >= CONFIRM_NANOS)) {
             requireSameShard();
-            cluster.admin(
-                    trouble -> {},
-                    admin -> admin.changeSlot(
-                            shard, new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(last), 0)));
+            cluster.admin(trouble -> {}, admin -> admin.typed()
+                    .changeSlot(shard, new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(last), 0)));
             confirmed = last;
             isNews = false;
             confirmedNanos = System.nanoTime();

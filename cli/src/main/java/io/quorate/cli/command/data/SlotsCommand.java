@@ -1,14 +1,17 @@
 package io.quorate.cli.command.data;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,20 +60,21 @@ public final class SlotsCommand extends CommandGroup {
     static final class ListSlots extends OnOneShard implements Runnable {
         @Override
         public void run() {
-            JsonNode slots = cluster().admin(output()::progress, admin -> admin.slots(shard()));
+            List<SlotInfo> slots =
+                    cluster().admin(output()::progress, admin -> admin.typed().slots(shard()));
             StringBuilder text = new StringBuilder();
-            for (JsonNode slot : slots.path("slots")) {
+            for (SlotInfo slot : slots) {
                 text.append(String.format(
                         "%-20s %-12s confirmed %d, %s behind, holds back %d bytes%s%n",
-                        slot.path("name").asText(),
-                        slot.path("condition").asText(),
-                        slot.path("confirmed").asLong(),
-                        Amount.entries(slot.path("lagEntries").asLong()),
-                        slot.path("heldBytes").asLong(),
-                        slot.path("maxBytes").asLong() > 0 ? " of at most " + slot.path("maxBytes") : ""));
+                        slot.name(),
+                        slot.condition(),
+                        slot.confirmed(),
+                        Amount.entries(slot.lagEntries()),
+                        slot.heldBytes(),
+                        slot.maxBytes() > 0 ? " of at most " + slot.maxBytes() : ""));
             }
             output().print(
-                            slots,
+                            AdminJson.write(Map.of("slots", slots)),
                             text.isEmpty()
                                     ? "shard " + shard() + " has no slots"
                                     : text.toString().stripTrailing());
@@ -93,9 +97,16 @@ public final class SlotsCommand extends CommandGroup {
         @Override
         public final void run() {
             SlotCommand command = command(slot);
-            JsonNode answer = cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), command));
+            Logged answer =
+                    cluster().admin(output()::progress, admin -> admin.typed().changeSlot(shard(), command));
             output().print(
-                            Map.of("shard", shard().value(), "slot", slot, "lsn", answer.path("lsn")),
+                            Map.of(
+                                    "shard",
+                                    shard().value(),
+                                    "slot",
+                                    slot,
+                                    "lsn",
+                                    answer.lsn().value()),
                             "slot " + slot + " of shard " + shard() + " " + done());
         }
     }

@@ -8,7 +8,6 @@ import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.topology.plan.Weaknesses;
@@ -62,8 +61,8 @@ public abstract class OnObjects extends OnOneShard {
     }
 
     private static int voters(ClusterAdmin admin, ShardId shard) {
-        return (int) admin.leader(shard).path("peers").findValuesAsText("role").stream()
-                .filter(role -> Role.valueOf(role).votes())
+        return (int) admin.typed().leader(shard).peers().stream()
+                .filter(peer -> peer.role().votes())
                 .count();
     }
 

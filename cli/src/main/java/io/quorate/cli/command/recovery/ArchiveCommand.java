@@ -1,6 +1,5 @@
 package io.quorate.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
@@ -9,10 +8,9 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeModules;
-import io.quorate.statemachine.node.ops.SlotOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.wal.archive.Archive;
@@ -145,14 +143,20 @@ public final class ArchiveCommand extends CommandGroup {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
             }
             SlotCommand command = new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false);
-            JsonNode answer = cluster().admin(output()::progress, admin -> {
+            Logged answer = cluster().admin(output()::progress, admin -> {
                 if (!unchecked) {
                     admin.checkArchive(shard(), ArchiveOptions.forNodes(place)).forEach(output()::note);
                 }
-                return admin.changeSlot(shard(), command);
+                return admin.typed().changeSlot(shard(), command);
             });
             output().print(
-                            Map.of("shard", shard().value(), "place", place, "lsn", answer.path("lsn")),
+                            Map.of(
+                                    "shard",
+                                    shard().value(),
+                                    "place",
+                                    place,
+                                    "lsn",
+                                    answer.lsn().value()),
                             "shard " + shard() + " is archived to " + place);
         }
     }
@@ -174,18 +178,18 @@ public final class ArchiveCommand extends CommandGroup {
             Confirmation.of(output())
                     .require(confirmed, "what shard " + shard() + " is told from now on is not archived");
             SlotCommand command = SlotCommand.of(Operation.DROP, SLOT);
-            JsonNode answer = cluster().admin(output()::progress, admin -> {
+            Logged answer = cluster().admin(output()::progress, admin -> {
                 try {
-                    return admin.changeSlot(shard(), command);
+                    return admin.typed().changeSlot(shard(), command);
                 } catch (AdminException e) {
                     if (hasEnded(admin, e) && LapseNotices.withdraw(admin, shard(), output())) {
-                        return ClusterCalls.none().put("lsn", 0);
+                        return new Logged(Lsn.ZERO);
                     }
                     throw e;
                 }
             });
             output().print(
-                            Map.of("shard", shard().value(), "lsn", answer.path("lsn")),
+                            Map.of("shard", shard().value(), "lsn", answer.lsn().value()),
                             "shard " + shard() + " is archived no more");
         }
 
@@ -193,10 +197,10 @@ public final class ArchiveCommand extends CommandGroup {
         private boolean hasEnded(ClusterAdmin admin, AdminException refusal) {
             return refusal.error().equals("UNKNOWN_SHARD")
                     || refusal.error().equals("REFUSED")
-                            && (admin.leader(shard()).path("standby").asBoolean()
-                                    || !SlotOperations.ask(NodeModules.calls(admin), shard())
-                                            .findValuesAsText("name")
-                                            .contains(SLOT));
+                            && (admin.typed().leader(shard()).isStandby()
+                                    || admin.typed().slots(shard()).stream()
+                                            .map(SlotInfo::name)
+                                            .noneMatch(SLOT::equals));
         }
     }
 
@@ -226,28 +230,35 @@ public final class ArchiveCommand extends CommandGroup {
             ArchiveManifest manifest = archive.open(place).manifest();
             List<Map<String, Object>> pieces = manifest.pieces().stream()
                     .map(piece -> Map.<String, Object>of(
-                            "kind", piece.kind().name().toLowerCase(Locale.ROOT),
-                            "first", piece.first().value(),
-                            "last", piece.last().value(),
+                            "kind",
+                            piece.kind().name().toLowerCase(Locale.ROOT),
+                            "first",
+                            piece.first().value(),
+                            "last",
+                            piece.last().value(),
                             "fromMillis",
-                                    manifest.times()
-                                            .of(piece.first(), piece.fromMillis())
-                                            .toEpochMilli(),
+                            manifest.times()
+                                    .of(piece.first(), piece.fromMillis())
+                                    .toEpochMilli(),
                             "toMillis",
-                                    manifest.times()
-                                            .of(piece.last(), piece.toMillis())
-                                            .toEpochMilli(),
-                            "bytes", piece.bytes()))
+                            manifest.times().of(piece.last(), piece.toMillis()).toEpochMilli(),
+                            "bytes",
+                            piece.bytes()))
                     .toList();
             long bytes =
                     manifest.pieces().stream().mapToLong(ArchivePiece::bytes).sum();
             output.print(
                     Map.of(
-                            "shard", manifest.shard().value(),
-                            "application", manifest.application(),
-                            "version", manifest.version(),
-                            "end", manifest.end().value(),
-                            "pieces", pieces),
+                            "shard",
+                            manifest.shard().value(),
+                            "application",
+                            manifest.application(),
+                            "version",
+                            manifest.version(),
+                            "end",
+                            manifest.end().value(),
+                            "pieces",
+                            pieces),
                     "shard " + manifest.shard() + " (application " + manifest.application() + "): can restore "
                             + manifest.range() + "; " + Amount.of(pieces.size(), "piece", "pieces") + ", " + bytes
                             + " bytes");

@@ -1,11 +1,10 @@
 package io.quorate.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.Output;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
-import io.quorate.statemachine.node.ops.SlotOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.topology.ShardId;
@@ -19,15 +18,15 @@ final class LapseNotices {
     /** The shard's leader notes an ended archive too, but may not see it before the shard follows its successor or is removed. */
     static void announce(ClusterAdmin admin, ShardId shard, Output output) {
         List<String> standbys = new ArrayList<>();
-        for (JsonNode slot : SlotOperations.ask(NodeModules.calls(admin), shard).path("slots")) {
-            String target = slot.path("target").asText();
+        for (SlotInfo slot : admin.typed().slots(shard)) {
+            String target = slot.target();
             if (ArchiveTarget.isOne(target)) {
                 ProtectionLapses.EndedArchive note = new ProtectionLapses.EndedArchive(
                         shard.value(), ArchiveTarget.parse(target).place());
                 output.note("shard " + shard + ": " + note.describe());
                 send(admin, note, output);
             } else if (!target.isEmpty()) {
-                standbys.add(slot.path("name").asText());
+                standbys.add(slot.name());
             }
         }
         if (standbys.size() > 1) {

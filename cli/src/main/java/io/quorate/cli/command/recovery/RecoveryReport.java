@@ -1,6 +1,7 @@
 package io.quorate.cli.command.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.failover.recovery.RecoveryResult;
@@ -8,7 +9,7 @@ import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -119,9 +120,10 @@ final class RecoveryReport {
 
     private static ObjectNode json(RecoveryPlan plan, Function<ShardRecovery, JsonNode> shard) {
         ObjectNode node = DescriptorJson.object();
-        node.set("lost", RecoveryProtocol.texts(plan.lost()));
-        node.set("survivors", RecoveryProtocol.texts(plan.survivors()));
-        return node.set("shards", RecoveryProtocol.array(plan.shards(), shard));
+        node.set("lost", AdminJson.write(plan.lost()));
+        node.set("survivors", AdminJson.write(plan.survivors()));
+        return node.set(
+                "shards", AdminJson.write(plan.shards().stream().map(shard).toList()));
     }
 
     private static ObjectNode json(ShardRecovery shard) {
@@ -129,13 +131,14 @@ final class RecoveryReport {
                 .put("shard", shard.name().value())
                 .put("treatment", shard.treatment().name())
                 .put("generation", shard.shard().generation().value());
-        node.set("peers", RecoveryProtocol.array(shard.shard().peers(), DescriptorJson::write));
-        node.set("copies", RecoveryProtocol.array(shard.copies(), copy -> DescriptorJson.object()
+        node.set("peers", AdminJson.write(shard.shard().peers()));
+        ArrayNode copies = node.putArray("copies");
+        shard.copies().forEach(copy -> copies.addObject()
                 .put("peer", copy.peer().toString())
                 .put("role", copy.role().map(Role::name).orElse(null))
                 .put("appliedLsn", copy.applied().value())
-                .put("tailEntries", copy.tailEntries())));
-        return node.set("warnings", RecoveryProtocol.texts(shard.warnings()));
+                .put("tailEntries", copy.tailEntries()));
+        return node.set("warnings", AdminJson.write(shard.warnings()));
     }
 
     private static String word(Role role) {

@@ -1,11 +1,12 @@
 package io.quorate.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.raid.OnObjects;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.statemachine.node.ShardRestore.Restored;
@@ -175,8 +176,8 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     }
 
     private boolean exists(ClusterAdmin admin) {
-        for (JsonNode record : admin.shards().path("shards")) {
-            if (record.path("descriptor").path("shard").asText().equals(shard().value())) {
+        for (ShardInfo record : admin.typed().shards()) {
+            if (record.descriptor().shard().equals(shard())) {
                 return true;
             }
         }
@@ -195,7 +196,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     }
 
     private Restored restore(ShardRestore restore) {
-        JsonNode reserved = restore.reserve(shard(), nodes, replicas, engine.consensus());
+        ShardRecord reserved = restore.reserve(shard(), nodes, replicas, engine.consensus());
         try {
             restore.load(reserved);
         } catch (IOException e) {

@@ -1,24 +1,20 @@
 package io.quorate.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.node.ops.RecordJson;
+import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
-import io.quorate.topology.ShardId;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -79,19 +75,17 @@ sealed interface SalvageSource {
     record InCluster(ClusterCalls calls, Consumer<String> progress) implements SalvageSource {
         @Override
         public List<SetAsideReplica> list() {
-            List<JsonNode> nodes = calls.everybodyAsJson();
-            List<String> silent = nodes.stream()
-                    .filter(node -> node.has("error"))
-                    .map(node -> node.path("address").asText())
-                    .toList();
-            if (silent.size() == nodes.size()) {
+            Census all = calls.everybody();
+            List<String> silent =
+                    all.silent().stream().map(Census.Silent::address).toList();
+            if (all.nodes().isEmpty()) {
                 throw new CommandFailure(
                         ExitCode.UNAVAILABLE,
                         "no node answers at " + String.join(", ", silent)
                                 + "; for a stopped node, use --data-directory");
             }
             silent.forEach(address -> progress.accept("the node at " + address + " does not answer"));
-            return SetAsideReplica.in(nodes);
+            return all.setAside();
         }
 
         @Override
@@ -103,11 +97,9 @@ sealed interface SalvageSource {
             byte[] bytes;
             SalvageOperations.Page page;
             do {
-                page = RecordJson.decode(
-                        calls.call(
-                                address, SalvageOperations.READ, request(replica, offset), AdminProtocol.MOST_TIMEOUT),
-                        SalvageOperations.Page.class);
-                bytes = Base64.getDecoder().decode(page.base64());
+                page = calls.call(
+                        address, SalvageOperations.READ, request(replica, offset), AdminProtocol.MOST_TIMEOUT);
+                bytes = page.base64().toArray();
                 out.write(bytes);
                 offset += bytes.length;
                 if (offset >> 26 != (offset - bytes.length) >> 26) {
@@ -122,7 +114,7 @@ sealed interface SalvageSource {
             address.ifPresent(
                     at -> calls.call(at, SalvageOperations.DISCARD, request(replica, 0), AdminProtocol.MOST_TIMEOUT));
             try {
-                calls.onLeader(ShardId.METADATA, SalvageOperations.FORGET, request(replica, 0), calls.deadline());
+                calls.onMetadata(SalvageOperations.FORGET, request(replica, 0));
             } catch (AdminException e) {
                 if (address.isEmpty() || !e.error().equals("UNKNOWN_OPERATION")) {
                     throw e;
@@ -139,24 +131,23 @@ sealed interface SalvageSource {
                     + " still exists, repeat this there with --data-directory";
         }
 
-        private static ObjectNode request(SetAsideReplica replica, long offset) {
-            return RecordJson.encode(new SalvageOperations.Request(replica.id(), offset));
+        private static SalvageOperations.Request request(SetAsideReplica replica, long offset) {
+            return new SalvageOperations.Request(replica.id(), offset);
         }
 
         /** Finds the running node that has a replica. A removed node is known only by its report. */
         private Optional<String> addressOf(SetAsideReplica replica) {
-            return calls.everybodyAsJson().stream()
-                    .filter(node -> SetAsideReplica.in(List.of(node)).contains(replica))
-                    .map(node -> node.path("address").asText())
+            return calls.everybody().nodes().stream()
+                    .filter(node -> node.setAside().contains(replica))
+                    .map(node -> node.address())
                     .filter(address -> holds(address, replica))
                     .findFirst()
                     .or(() -> Optional.of(reportedAddress(replica)).filter(address -> holds(address, replica)));
         }
 
         private String reportedAddress(SetAsideReplica replica) {
-            JsonNode report =
-                    calls.onLeader(ShardId.METADATA, SalvageOperations.LOCATE, request(replica, 0), calls.deadline());
-            return RecordJson.decode(report, SalvageOperations.Report.class).address();
+            return calls.onMetadata(SalvageOperations.LOCATE, request(replica, 0))
+                    .address();
         }
 
         private boolean holds(String address, SetAsideReplica replica) {

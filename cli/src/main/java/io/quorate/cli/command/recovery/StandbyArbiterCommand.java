@@ -164,9 +164,7 @@ final class StandbyArbiterCommand extends CommandGroup {
 
     /** Returns the status, without asking a node that may lack the operation unless the shard has a guard. */
     static Optional<ArbiterStatus> statusIfGuarded(ClusterAdmin admin, ShardId shard) {
-        return admin.leader(shard).path("guarded").asBoolean()
-                ? ArbiterAdmin.of(admin).status(shard)
-                : Optional.empty();
+        return admin.typed().leader(shard).guarded() ? ArbiterAdmin.of(admin).status(shard) : Optional.empty();
     }
 
     private static int print(Output out, ShardId shard, Optional<ArbiterStatus> status) {

@@ -1,7 +1,5 @@
 package io.quorate.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.BatchOptions;
@@ -11,6 +9,13 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.failover.ArbiterAdmin;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.Consensus;
@@ -104,11 +109,9 @@ public final class StandbyCommand extends CommandGroup {
         @Override
         public void run() {
             Consensus consensus = engine.consensus();
-            JsonNode created = cluster()
-                    .admin(
-                            output()::progress,
-                            admin -> admin.createStandby(shard(), application, nodes, replicas, consensus));
-            output().print(created, "standby " + shard() + " waits for its primary: attach it there");
+            ShardInfo created = cluster().admin(output()::progress, admin -> admin.typed()
+                    .createStandby(shard(), application, nodes, replicas, consensus));
+            output().print(AdminJson.write(created), "standby " + shard() + " waits for its primary: attach it there");
         }
     }
 
@@ -181,9 +184,16 @@ public final class StandbyCommand extends CommandGroup {
                     new ShipTarget(nodes.addresses(), Optional.ofNullable(as), compression, batches.batching());
             SlotCommand command =
                     new SlotCommand(Operation.CREATE, slot, Lsn.ZERO, maxBytes, target.toString(), awaited);
-            JsonNode answer = cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), command));
+            Logged answer =
+                    cluster().admin(output()::progress, admin -> admin.typed().changeSlot(shard(), command));
             output().print(
-                            Map.of("shard", shard().value(), "slot", slot, "lsn", answer.path("lsn")),
+                            Map.of(
+                                    "shard",
+                                    shard().value(),
+                                    "slot",
+                                    slot,
+                                    "lsn",
+                                    answer.lsn().value()),
                             "shard " + shard() + " is sent to " + target + "; see 'quorate standby list " + shard()
                                     + "'");
         }
@@ -200,16 +210,13 @@ public final class StandbyCommand extends CommandGroup {
     static final class ListStandbys extends OnOneShard implements Runnable {
         @Override
         public void run() {
-            JsonNode slots = cluster().admin(output()::progress, admin -> admin.slots(shard()));
-            ObjectNode answer = JsonNodeFactory.instance.objectNode();
+            List<SlotInfo> slots =
+                    cluster().admin(output()::progress, admin -> admin.typed().slots(shard()));
+            List<SlotInfo> standbys =
+                    slots.stream().filter(slot -> !slot.target().isEmpty()).toList();
+            ObjectNode answer = AdminJson.write(Map.of("standbys", standbys));
             StringBuilder text = new StringBuilder();
-            for (JsonNode slot : slots.path("slots")) {
-                if (slot.has("target")) {
-                    answer.withArray("/standbys").add(slot);
-                    text.append(describe(slot)).append(System.lineSeparator());
-                }
-            }
-            answer.withArray("/standbys");
+            standbys.forEach(slot -> text.append(describe(slot)).append(System.lineSeparator()));
             cluster()
                     .admin(output()::progress, admin -> StandbyArbiterCommand.statusIfGuarded(admin, shard()))
                     .ifPresent(status -> {
@@ -223,26 +230,25 @@ public final class StandbyCommand extends CommandGroup {
                                     : text.toString().stripTrailing());
         }
 
-        private static String describe(JsonNode slot) {
-            JsonNode standby = slot.path("standby");
-            String how = standby.isMissingNode()
-                    ? "nothing is sent (" + slot.path("condition").asText() + ")"
-                    : "has entry " + standby.path("applied").asLong() + ", "
-                            + Amount.entries(standby.path("lagEntries").asLong()) + " behind";
-            String lag = standby.path("lagMillis").isNumber()
-                    ? ", had all " + standby.path("lagMillis").asLong() + " ms ago"
-                    : "";
-            String problem = standby.path("problem").isTextual()
-                    ? "  PROBLEM: " + standby.path("problem").asText()
-                    : "";
+        private static String describe(SlotInfo slot) {
+            Optional<StandbyProgress> standby = slot.standby();
+            String how = standby.map(
+                            it -> "has entry " + it.applied() + ", " + Amount.entries(it.lagEntries()) + " behind")
+                    .orElse("nothing is sent (" + slot.condition() + ")");
+            String lag = standby.flatMap(StandbyProgress::lagMillis)
+                    .map(millis -> ", had all " + millis + " ms ago")
+                    .orElse("");
+            String problem = standby.flatMap(StandbyProgress::problem)
+                    .map(why -> "  PROBLEM: " + why)
+                    .orElse("");
             return String.format(
                     "%-20s %s%s%s, keeps back %d bytes of log; at %s%s",
-                    slot.path("name").asText(),
+                    slot.name(),
                     how,
                     lag,
-                    slot.path("awaited").asBoolean() ? ", writes wait for it" : "",
-                    slot.path("heldBytes").asLong(),
-                    slot.path("target").asText(),
+                    slot.awaited().orElse(false) ? ", writes wait for it" : "",
+                    slot.heldBytes(),
+                    slot.target(),
                     problem);
         }
     }
@@ -276,9 +282,16 @@ public final class StandbyCommand extends CommandGroup {
         public void run() {
             Confirmation.of(output()).require(confirmed, "standby " + slot + " of shard " + shard() + " falls behind");
             SlotCommand command = SlotCommand.of(Operation.DROP, slot);
-            JsonNode answer = cluster().admin(output()::progress, admin -> admin.changeSlot(shard(), command));
+            Logged answer =
+                    cluster().admin(output()::progress, admin -> admin.typed().changeSlot(shard(), command));
             output().print(
-                            Map.of("shard", shard().value(), "slot", slot, "lsn", answer.path("lsn")),
+                            Map.of(
+                                    "shard",
+                                    shard().value(),
+                                    "slot",
+                                    slot,
+                                    "lsn",
+                                    answer.lsn().value()),
                             "nothing more is sent to standby " + slot + " of shard " + shard());
         }
     }
@@ -309,31 +322,31 @@ public final class StandbyCommand extends CommandGroup {
         public void run() {
             Confirmation.of(output())
                     .require(confirmed, "what the primary of " + shard() + " has acknowledged and not sent is lost");
-            JsonNode answer = cluster().admin(output()::progress, this::promote);
-            long last = answer.path("lsn").asLong() - 1;
+            Switchover answer = cluster().admin(output()::progress, this::promote);
+            long last = answer.lsn() - 1;
             String text = "shard " + shard()
                     + " takes writes from now on; of its primary it has everything up to entry " + last;
-            if (answer.has("primary")) {
-                long lost = Math.max(0, answer.path("primary").asLong() - last);
+            if (answer.primary().isPresent()) {
+                long lost = Math.max(0, answer.primary().get() - last);
                 text += ". The primary was last heard of "
-                        + answer.path("heardMillis").asLong() + " ms ago, and had "
+                        + answer.heardMillis().orElse(0L) + " ms ago, and had "
                         + (lost == 0 ? "no more then" : Amount.entries(lost) + " more then, which are lost")
                         + "; what it took since and did not send is lost";
             } else {
                 text += ". How far the primary was is not known here: all that it had behind that entry is lost";
             }
-            if (answer.path("diverged").asBoolean()) {
+            if (answer.diverged().orElse(false)) {
                 text +=
                         ". The primary's log differs from this one before that entry, too: 'quorate standby rejoin' in its cluster"
                                 + " saves what only it has";
             }
-            output().print(answer, text);
+            output().print(AdminJson.write(answer), text);
         }
 
         /** Promoting again changes nothing, and returns the report of what was lost. */
-        private JsonNode promote(ClusterAdmin admin) {
-            JsonNode leader = admin.leader(shard());
-            if (leader.path("guarded").asBoolean() && leader.path("standby").asBoolean()) {
+        private Switchover promote(ClusterAdmin admin) {
+            ReplicaStatus leader = admin.typed().leader(shard());
+            if (leader.guarded() && leader.isStandby()) {
                 ArbiterAdmin arbiters = ArbiterAdmin.of(admin);
                 output().progress("shard " + shard()
                         + " has an arbiter, so the promotion waits until no other side holds a lease");
@@ -344,7 +357,7 @@ public final class StandbyCommand extends CommandGroup {
                 }
                 arbiters.status(shard()).ifPresent(status -> output().note(StandbyArbiterCommand.describe(status)));
             }
-            return admin.promoteStandby(shard());
+            return admin.typed().promoteStandby(shard());
         }
     }
 
@@ -370,15 +383,14 @@ public final class StandbyCommand extends CommandGroup {
         @Override
         public void run() {
             Confirmation.of(output()).require(confirmed, "shard " + shard() + " takes no more writes");
-            JsonNode answer = cluster().admin(output()::progress, admin -> {
-                JsonNode demoted = admin.demoteShard(shard());
+            Switchover answer = cluster().admin(output()::progress, admin -> {
+                Switchover demoted = admin.typed().demoteShard(shard());
                 LapseNotices.afterDemotion(admin, shard(), output());
                 return demoted;
             });
             output().print(
-                            answer,
-                            "shard " + shard() + " takes no more writes; its last entry is "
-                                    + answer.path("lsn").asLong());
+                            AdminJson.write(answer),
+                            "shard " + shard() + " takes no more writes; its last entry is " + answer.lsn());
         }
     }
 }

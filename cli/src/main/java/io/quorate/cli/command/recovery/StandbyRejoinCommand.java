@@ -1,6 +1,5 @@
 package io.quorate.cli.command.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Confirmation;
@@ -9,19 +8,19 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.JsonText;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.NodeModules;
-import io.quorate.statemachine.node.ops.RecordJson;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
-import io.quorate.topology.PeerId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogSlice;
@@ -81,15 +80,14 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
 
     @Override
     public void run() {
-        JsonNode leader = cluster().admin(output()::progress, admin -> admin.leader(shard()));
-        long last = leader.path("appliedLsn").asLong();
-        if (!leader.path("standby").asBoolean() || !leader.path("fork").isNumber()) {
+        ReplicaStatus leader =
+                cluster().admin(output()::progress, admin -> admin.typed().leader(shard()));
+        long last = leader.appliedLsn();
+        if (!leader.isStandby() || leader.fork().isEmpty()) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
                     "no standby took the place of shard " + shard() + " as far as it knows; it is "
-                            + (leader.path("standby").asBoolean()
-                                    ? "a standby: attach it to its primary"
-                                    : "a primary"));
+                            + (leader.isStandby() ? "a standby: attach it to its primary" : "a primary"));
         }
         LogFork found = cluster().admin(output()::progress, admin -> admin.findFork(shard()));
         long fork = found.common().value();
@@ -99,30 +97,28 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
                     ExitCode.REFUSED,
                     "shard " + shard() + " has nothing that its successor lacks: attach it there, and it follows");
         }
-        explain(found, Math.min(last, leader.path("fork").asLong()));
+        explain(found, Math.min(last, leader.fork().get().value()));
         Confirmation.of(output()).require(confirmed, "shard " + shard() + " is made anew as a standby");
         boolean inLog = logReaches(new Lsn(fork + 1));
-        long saved = inLog
-                ? save(new Lsn(fork + 1), last)
-                : saveState(leader.path("address").asText(), last);
+        long saved = inLog ? save(new Lsn(fork + 1), last) : saveState(leader.address(), last);
         requireUnchanged(last);
         String what = inLog ? Amount.entries(saved) : "its whole state, " + Amount.of(saved, "line", "lines") + ",";
         output().progress(what + " saved to " + file);
         List<NodeId> nodes = new ArrayList<>();
-        for (JsonNode peer : leader.path("peers")) {
-            String node = PeerId.parse(peer.path("id").asText()).node().value();
-            if (peer.path("role").asText().equals("WITNESS")) {
+        for (Peer peer : leader.peers()) {
+            NodeId node = peer.id().node();
+            if (peer.role() == Role.WITNESS) {
                 output().note("node " + node + " is its witness no more; add it again once the standby follows");
             } else {
-                nodes.add(new NodeId(node));
+                nodes.add(node);
             }
         }
-        String application = leader.path("application").asText();
-        Consensus consensus = DescriptorJson.readConsensus(leader.path("descriptor"));
+        String application = leader.application();
+        Consensus consensus = leader.descriptor().orElseThrow().consensus();
         cluster().admin(output()::progress, admin -> {
             LapseNotices.announce(admin, shard(), output());
             admin.removeShard(shard());
-            return admin.createStandby(shard(), application, nodes, nodes.size(), consensus);
+            return admin.typed().createStandby(shard(), application, nodes, nodes.size(), consensus);
         });
         output().print(
                         Map.of(
@@ -155,8 +151,9 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
 
     /** The shard may have been promoted while the operator was asked, or while its entries were saved. */
     private void requireUnchanged(long last) {
-        JsonNode now = cluster().admin(output()::progress, admin -> admin.leader(shard()));
-        if (!now.path("standby").asBoolean() || now.path("appliedLsn").asLong() > last) {
+        ReplicaStatus now =
+                cluster().admin(output()::progress, admin -> admin.typed().leader(shard()));
+        if (!now.isStandby() || now.appliedLsn() > last) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
                     "shard " + shard() + " took entries while " + file + " was written; nothing was changed");
@@ -201,11 +198,8 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
         output().note("the log does not reach back to the fork, so all keys of the shard are saved");
         return cluster().admin(output()::progress, admin -> {
             ClusterCalls calls = NodeModules.calls(admin);
-            SalvageOperations.Copy request =
-                    new SalvageOperations.Copy(shard().value(), "'quorate standby rejoin' copied it");
-            SetAsideReplica copy = RecordJson.decode(
-                    calls.call(leader, SalvageOperations.COPY, RecordJson.encode(request), AdminProtocol.MOST_TIMEOUT),
-                    SetAsideReplica.class);
+            SalvageOperations.Copy request = new SalvageOperations.Copy(shard(), "'quorate standby rejoin' copied it");
+            SetAsideReplica copy = calls.call(leader, SalvageOperations.COPY, request, AdminProtocol.MOST_TIMEOUT);
             SalvageSource source = new SalvageSource.InCluster(calls, output()::progress);
             try {
                 if (copy.lastLsn() < last) {

@@ -1,22 +1,16 @@
 package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.cluster.admin.ClusterFounding;
 import io.quorate.statemachine.cluster.admin.EachReplica;
-import io.quorate.statemachine.cluster.admin.EntrySkipping;
-import io.quorate.statemachine.cluster.admin.NodeRemoval;
-import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.admin.ShardRemoval;
-import io.quorate.statemachine.cluster.admin.VersionRaise;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
-import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.host.ShardVerification;
@@ -25,7 +19,6 @@ import io.quorate.statemachine.node.ops.ArchiveChecks;
 import io.quorate.statemachine.node.ops.ForkOperations;
 import io.quorate.statemachine.node.ops.MembersOperations;
 import io.quorate.statemachine.node.ops.OutcomeOperations;
-import io.quorate.statemachine.node.ops.SlotOperations;
 import io.quorate.statemachine.node.ops.TailOperations;
 import io.quorate.statemachine.node.ops.VerifyOperations;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -45,7 +38,6 @@ import io.quorate.wal.slot.EntryOutcomes;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,6 +55,7 @@ import java.util.function.Consumer;
 public final class ClusterAdmin implements AutoCloseable {
     private final ClusterCalls calls;
     private final MemberChanges members;
+    private final TypedAdmin typed;
     private final List<String> seeds;
     private final Optional<TlsFiles> tls;
     private final Optional<AccessToken> token;
@@ -122,6 +115,12 @@ public final class ClusterAdmin implements AutoCloseable {
         this.members = new MemberChanges(calls, patience, progress);
         this.patience = patience;
         this.progress = progress;
+        this.typed = new TypedAdmin(calls, members, patience, progress);
+    }
+
+    /** Returns the operations on nodes, shards, slots and leaders, whose results are records. */
+    public TypedAdmin typed() {
+        return typed;
     }
 
     /**
@@ -151,31 +150,18 @@ public final class ClusterAdmin implements AutoCloseable {
         return new ClusterFounding(calls, seeds, progress).found(voters);
     }
 
-    /**
-     * What each node says of itself and of its shards: of all that the seeds, their shards and the cluster's metadata name. Nodes that
-     * do not answer are there with an {@code error}.
-     */
+    /** The JSON form of {@link TypedAdmin#status} */
     public List<JsonNode> status() {
         return look().nodes();
     }
 
-    /** The same, with what the cluster's metadata lists. */
+    /** The JSON form of {@link TypedAdmin#look} */
     public ClusterLook look() {
         Census all = calls.everybody();
         return new ClusterLook(
-                all.all().stream().<JsonNode>map(AdminJson::write).toList(),
-                all.registered().map(AdminJson::write),
-                all.shards().map(AdminJson::write));
-    }
-
-    /** Returns the status of each node that answers. */
-    public List<NodeStatus> nodeStatuses() {
-        return calls.everybody().nodes();
-    }
-
-    /** Returns a shard's status on its leader, or on any member of a gossip shard, with that node's address. */
-    public ReplicaStatus leaderStatus(ShardId shard) {
-        return calls.awaitLeaderOrMaster(shard, calls.deadline());
+                all.all().stream().map(AdminJson::asReceived).toList(),
+                all.registered().map(AdminJson::asReceived),
+                all.shards().map(AdminJson::asReceived));
     }
 
     /**
@@ -197,13 +183,12 @@ public final class ClusterAdmin implements AutoCloseable {
      * @throws AdminException {@code UNKNOWN_SHARD} if the cluster has none of this name; the message says which there are
      */
     public ShardDescriptor find(ShardId shard) {
-        return DescriptorJson.readDescriptor(
-                calls.eventually(calls.deadline(), "shard " + shard, () -> calls.descriptor(shard)));
+        return calls.find(shard);
     }
 
-    /** Nodes registered in the cluster: {@code peer}, {@code address}; {@code zone} and {@code chunks} where they are set. */
+    /** The JSON form of {@link TypedAdmin#nodes} */
     public JsonNode nodes() {
-        return calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), calls.deadline());
+        return AdminJson.asReceived(Map.of("nodes", typed.nodes()));
     }
 
     /** Which nodes seem alive to the first seed that answers. Needs no leader and no majority. */
@@ -217,42 +202,24 @@ public final class ClusterAdmin implements AutoCloseable {
                 .addNode(address, () -> members.introduce(address, calls.deadline()));
     }
 
-    /**
-     * Says what zone a node is in, such as a rack: what is placed from now on is spread over zones.
-     *
-     * @param zone named as nodes are; empty for none
-     * @return the node's record
-     */
+    /** The JSON form of {@link TypedAdmin#placeNode} */
     public JsonNode placeNode(NodeId node, String zone) {
-        ObjectNode arguments = ClusterCalls.none().put("node", node.value()).put("zone", zone);
-        return calls.onLeader(MetadataShard.ID, "nodes.place", arguments, calls.deadline());
+        return AdminJson.asReceived(typed.placeNode(node, zone));
     }
 
-    /** Says which chunks of striped objects a node is given, in all shards. Answers with its record. */
+    /** The JSON form of {@link TypedAdmin#useNode} */
     public JsonNode useNode(NodeId node, ChunkUse chunks) {
-        ObjectNode arguments = ClusterCalls.none().put("node", node.value()).put("chunks", chunks.toString());
-        return calls.onLeader(MetadataShard.ID, "nodes.use", arguments, calls.deadline());
+        return AdminJson.asReceived(typed.useNode(node, chunks));
     }
 
-    /**
-     * A node that could be removed as far as the metadata knows; changes nothing.
-     *
-     * @return its {@code peer} and {@code address}; {@code state} is {@code REMOVED} if it was removed already
-     * @throws AdminException {@code UNKNOWN_NODE} if the cluster never had it, {@code STILL_MEMBER} if a shard has it
-     */
+    /** The JSON form of {@link TypedAdmin#removableNode} */
     public JsonNode removableNode(NodeId node) {
-        return new NodeRemoval(calls, progress).look(node, calls.deadline());
+        return AdminJson.asReceived(typed.removableNode(node));
     }
 
-    /**
-     * Removes a node from the cluster, for good: this life of its disk never comes back. A removed node is not asked for anything any
-     * more, and where it had its part in the removal of a shard, that counts as done.
-     *
-     * @throws AdminException {@code UNKNOWN_NODE}; {@code STILL_MEMBER}, also by the word of a shard's leader; {@code ALIVE} if it
-     *     answers and serves what no shard needs; {@code NO_LEADER} if a shard has none, so that its members cannot be seen
-     */
+    /** The JSON form of {@link TypedAdmin#removeNode} */
     public JsonNode removeNode(NodeId node) {
-        return new NodeRemoval(calls, progress).remove(node, calls.deadline());
+        return AdminJson.asReceived(typed.removeNode(node));
     }
 
     /** The topology as a whole, which this changes step by step. */
@@ -260,62 +227,41 @@ public final class ClusterAdmin implements AutoCloseable {
         return new ClusterTopology(this, calls, members);
     }
 
-    /** Shards of the cluster, with their states. */
+    /** The JSON form of {@link TypedAdmin#shards} */
     public JsonNode shards() {
-        return calls.onLeader(MetadataShard.ID, "shards.list", ClusterCalls.none(), calls.deadline());
+        return AdminJson.asReceived(Map.of("shards", typed.shards()));
     }
 
-    /**
-     * Creates a shard and waits until it has a leader.
-     *
-     * @param nodes where; empty lets the cluster choose {@code replicas} nodes
-     * @return the shard's record; its {@code state} is {@code ACTIVE} if it existed before, and then nothing was changed
-     */
+    /** The JSON form of {@link TypedAdmin#createShard} */
     public JsonNode createShard(ShardId shard, String application, List<NodeId> nodes, int replicas) {
-        return createShard(shard, application, nodes, replicas, Consensus.RAFT);
+        return AdminJson.asReceived(typed.createShard(shard, application, nodes, replicas));
     }
 
-    /**
-     * The same with a choice of the consensus engine. For another engine than Raft, every member must answer.
-     *
-     * @throws AdminException before anything is created: {@code REFUSED} if a member lacks the engine, or the engine refuses the members
-     *     or options; {@code INVALID} for Raft with options; {@code FEATURE_LEVEL} if the cluster has not been {@linkplain #upgradeShard
-     *     upgraded}; {@code EXISTS} if the shard exists with another engine or other options
-     */
+    /** The JSON form of {@link TypedAdmin#createShard} */
     public JsonNode createShard(
             ShardId shard, String application, List<NodeId> nodes, int replicas, Consensus consensus) {
-        return create(shard, ShardCreation.arguments(shard, application, false, nodes, replicas), consensus);
+        return AdminJson.asReceived(typed.createShard(shard, application, nodes, replicas, consensus));
     }
 
-    /** The same for one that begins as a standby: it takes nothing but what its primary sends. */
+    /** The JSON form of {@link TypedAdmin#createStandby} */
     public JsonNode createStandby(ShardId shard, String application, List<NodeId> nodes, int replicas) {
-        return createStandby(shard, application, nodes, replicas, Consensus.RAFT);
+        return AdminJson.asReceived(typed.createStandby(shard, application, nodes, replicas));
     }
 
-    /** The same with a choice of the consensus engine, which need not be that of the primary. */
+    /** The JSON form of {@link TypedAdmin#createStandby} */
     public JsonNode createStandby(
             ShardId shard, String application, List<NodeId> nodes, int replicas, Consensus consensus) {
-        return create(shard, ShardCreation.arguments(shard, application, true, nodes, replicas), consensus);
+        return AdminJson.asReceived(typed.createStandby(shard, application, nodes, replicas, consensus));
     }
 
-    private JsonNode create(ShardId shard, ObjectNode arguments, Consensus consensus) {
-        return new ShardCreation(calls, progress).create(shard, DescriptorJson.putConsensus(arguments, consensus));
-    }
-
-    /** What the members of a shard can apply, what its log is at and the newest that all of them have; asked by its leader. */
+    /** The JSON form of {@link TypedAdmin#surveyVersions} */
     public JsonNode surveyVersions(ShardId shard) {
-        return new VersionRaise(calls).survey(shard);
+        return AdminJson.asReceived(typed.surveyVersions(shard));
     }
 
-    /**
-     * Raises the version of the apply function by which a shard's entries are applied, and its feature level; refused while a
-     * member does not have it or does not answer. The feature level of {@code meta} is the cluster's: every node has to have it.
-     *
-     * @param applyVersion empty: the newest that all members have
-     * @param dryRun true only to hear who stands against it
-     */
+    /** The JSON form of {@link TypedAdmin#upgradeShard} */
     public JsonNode upgradeShard(ShardId shard, OptionalInt applyVersion, boolean dryRun) {
-        return new VersionRaise(calls).run(shard, applyVersion, dryRun);
+        return AdminJson.asReceived(typed.upgradeShard(shard, applyVersion, dryRun));
     }
 
     /**
@@ -327,28 +273,14 @@ public final class ClusterAdmin implements AutoCloseable {
         return new ClusterObjects(calls, tls, token, shard);
     }
 
-    /** A shard's replication slots, by its leader. */
+    /** The JSON form of {@link TypedAdmin#slots} */
     public JsonNode slots(ShardId shard) {
-        return SlotOperations.ask(calls, shard);
+        return AdminJson.asReceived(new LogOps.Slots(typed.slots(shard)));
     }
 
-    /**
-     * Changes a replication slot.
-     *
-     * @return its {@code lsn}, from which on the change counts
-     * @throws AdminException {@code REFUSED} if it makes no sense, such as a second slot of one name, or a slot that does not exist. A
-     *     repeated drop is therefore refused, because it cannot be told from a misspelled name
-     */
+    /** The JSON form of {@link TypedAdmin#changeSlot} */
     public JsonNode changeSlot(ShardId shard, SlotCommand command) {
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("slot", command.slot())
-                .put("operation", command.operation().name())
-                .put("lsn", command.lsn().value())
-                .put("maxBytes", command.maxBytes())
-                .put("target", command.target())
-                .put("awaited", command.awaited());
-        return calls.onLeader(shard, "slots.change", arguments, calls.deadline());
+        return AdminJson.asReceived(typed.changeSlot(shard, command));
     }
 
     /**
@@ -361,28 +293,19 @@ public final class ClusterAdmin implements AutoCloseable {
         return ArchiveChecks.askVoters(calls, shard, place);
     }
 
-    /**
-     * Makes a standby go on by itself: what its primary has and it has not is no part of its log.
-     *
-     * @return {@code lsn}, the first entry of its own; {@code primary}, how far the primary was when last heard of, if it was
-     */
+    /** The JSON form of {@link TypedAdmin#promoteStandby} */
     public JsonNode promoteStandby(ShardId shard) {
-        return promote(shard, false);
+        return AdminJson.asReceived(typed.promoteStandby(shard));
     }
 
-    /** The same for one that was filled from an archive, and takes nobody's place. */
+    /** The JSON form of {@link TypedAdmin#promoteRestored} */
     public JsonNode promoteRestored(ShardId shard) {
-        return promote(shard, true);
+        return AdminJson.asReceived(typed.promoteRestored(shard));
     }
 
-    private JsonNode promote(ShardId shard, boolean besides) {
-        ObjectNode arguments = ClusterCalls.none().put("shard", shard.value()).put("besides", besides);
-        return calls.onLeader(shard, "shard.promote", arguments, calls.deadline());
-    }
-
-    /** Makes a standby of a shard: it takes no more appends, and its own standby gets the rest. Answers with its last {@code lsn}. */
+    /** The JSON form of {@link TypedAdmin#demoteShard} */
     public JsonNode demoteShard(ShardId shard) {
-        return calls.onLeader(shard, "shard.demote", ClusterCalls.none().put("shard", shard.value()), calls.deadline());
+        return AdminJson.asReceived(typed.demoteShard(shard));
     }
 
     /**
@@ -394,23 +317,14 @@ public final class ClusterAdmin implements AutoCloseable {
         return ForkOperations.ask(calls, shard);
     }
 
-    /**
-     * Makes all replicas of a shard skip an entry that their application cannot apply: it keeps its LSN, its answer is {@link
-     * io.quorate.wal.log.ApplyResult#SKIPPED}, the state does not change. Refused if a member applied it, or cannot be asked; no
-     * answer or a passed deadline leaves the entry held, and the call is to be repeated.
-     */
+    /** The JSON form of {@link TypedAdmin#skipEntry} */
     public JsonNode skipEntry(ShardId shard, Lsn lsn) {
-        return skipEntry(shard, lsn, Set.of());
+        return AdminJson.asReceived(typed.skipEntry(shard, lsn));
     }
 
-    /**
-     * The same where members are lost for good. If one of them applied the entry and acknowledged that, it is lost all the same.
-     *
-     * @param givenUp those of these nodes that do not answer need not agree, if the others are a majority of the voters; they are
-     *     taken out of the shard
-     */
+    /** The JSON form of {@link TypedAdmin#skipEntry} */
     public JsonNode skipEntry(ShardId shard, Lsn lsn, Set<NodeId> givenUp) {
-        return new EntrySkipping(calls, progress).skip(shard, lsn, givenUp, members::remove, calls.deadline());
+        return AdminJson.asReceived(typed.skipEntry(shard, lsn, givenUp));
     }
 
     /**
@@ -420,11 +334,8 @@ public final class ClusterAdmin implements AutoCloseable {
      * @param wait at most 10 seconds
      */
     public LogSlice tail(ShardId shard, Lsn from, Duration wait) {
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("from", from.value())
-                .put("waitMillis", wait.toMillis());
-        return TailOperations.read(calls.onLeader(shard, "log.tail", arguments, calls.deadline()));
+        return TailOperations.read(
+                calls.onLeader(LogOps.TAIL, new LogOps.Tail(shard, from, Optional.empty(), wait.toMillis())));
     }
 
     /** Which of the committed entries from {@code first} to {@code last}, both included, had no effect. */
@@ -447,27 +358,21 @@ public final class ClusterAdmin implements AutoCloseable {
         new ShardRemoval(calls, progress).remove(shard);
     }
 
-    /** A shard's leader as seen by itself, with its members: the status of the shard on the leader's node.
-     * For a gossip shard, which has no leader, it is the status of any member, and {@code leads} is false. */
+    /** The JSON form of {@link TypedAdmin#leader} */
     public JsonNode leader(ShardId shard) {
-        return calls.leaderOrMaster(shard, calls.deadline());
+        return AdminJson.asReceived(typed.leader(shard));
     }
 
-    /**
-     * Hands leadership to the voter on a node.
-     *
-     * @throws AdminException INDETERMINATE if it may still come about: see {@link #leader}
-     */
+    /** The JSON form of {@link TypedAdmin#transferLeadership} */
     public JsonNode transferLeadership(ShardId shard, NodeId node) {
-        return members.transferLeadership(shard, node);
+        ReplicaStatus leader = calls.awaitLeader(shard, calls.deadline());
+        return AdminJson.asReceived(
+                leader.node().equals(node) ? leader : new MemberOps.Leader(typed.transferLeadership(shard, node)));
     }
 
-    /**
-     * Spreads the leaders of all shards over the nodes: {@code moves}, each with {@code shard}, {@code from}, {@code to}, whether it has
-     * {@code moved}, and the {@code error} if it failed.
-     */
+    /** The JSON form of {@link TypedAdmin#balanceLeaders} */
     public JsonNode balanceLeaders(boolean dryRun) {
-        return members.balanceLeaders(dryRun);
+        return AdminJson.asReceived(Map.of("moves", typed.balanceLeaders(dryRun)));
     }
 
     /**
@@ -555,14 +460,14 @@ public final class ClusterAdmin implements AutoCloseable {
         members.remove(shard, node);
     }
 
-    /** Makes a checkpoint on every member that can be reached; LSN by node. */
+    /** The JSON form of {@link TypedAdmin#checkpoint} */
     public Map<String, JsonNode> checkpoint(ShardId shard) {
-        return new EachReplica(calls, shard, patience).ask("checkpoint", role -> true);
+        return EachReplica.json(typed.checkpoint(shard));
     }
 
-    /** State digests of every member with data that can be reached, by node. */
+    /** The JSON form of {@link TypedAdmin#digests} */
     public Map<String, JsonNode> digests(ShardId shard) {
-        return new EachReplica(calls, shard, patience).ask("digest", Role::holdsData);
+        return EachReplica.json(typed.digests(shard));
     }
 
     /**
@@ -583,13 +488,9 @@ public final class ClusterAdmin implements AutoCloseable {
     /** Asks the replica on one node, whoever leads, once it has applied an LSN. */
     public Bytes queryNode(String address, ShardId shard, Bytes query, Lsn atLeast) {
         Duration timeout = ClusterCalls.ofOneCall(patience);
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("query", Base64.getEncoder().encodeToString(query.toArray()))
-                .put("atLeastLsn", atLeast.value())
-                .put("timeoutMillis", timeout.toMillis());
-        JsonNode answer = calls.callChecked(address, "query", arguments, timeout.plus(ClusterCalls.STEP));
-        return Bytes.wrap(Base64.getDecoder().decode(answer.path("answer").asText()));
+        LogOps.Query request = new LogOps.Query(shard, query, atLeast, timeout.toMillis());
+        return calls.callChecked(address, LogOps.QUERY, request, timeout.plus(ClusterCalls.STEP))
+                .answer();
     }
 
     ClusterCalls calls() {

@@ -1,13 +1,12 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.access.PermissionDeniedException;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.cluster.rpc.ObjectJson;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.watch.ChunkHosts;
 import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -46,8 +45,8 @@ public final class ClusterObjects implements AutoCloseable {
     ClusterObjects(ClusterCalls calls, Optional<TlsFiles> tls, Optional<AccessToken> token, ShardId shard) {
         this.calls = calls;
         this.shard = shard;
-        JsonNode leader = calls.leader(shard, calls.deadline());
-        ShardDescriptor descriptor = DescriptorJson.readDescriptor(leader.path("descriptor"));
+        ReplicaStatus leader = calls.awaitLeader(shard, calls.deadline());
+        ShardDescriptor descriptor = leader.descriptor().orElseThrow();
         this.group = descriptor.groupId();
         this.chunkGroup = descriptor.chunkGroupId();
         Map<NodeId, ChunkHost> hosts = ChunkHosts.ask(calls);
@@ -61,8 +60,8 @@ public final class ClusterObjects implements AutoCloseable {
 
     /** Names of the files that users have put; also those that a standby has from its time as a primary. */
     public List<String> files() {
-        return UserFiles.of(ObjectJson.read(
-                calls.onLeader(shard, "objects.list", arguments().put("orStandby", true), calls.deadline())));
+        return UserFiles.of(
+                calls.onLeader(LogOps.OBJECTS, query(Optional.empty(), true)).listing());
     }
 
     /**
@@ -79,8 +78,8 @@ public final class ClusterObjects implements AutoCloseable {
         return list().tiering();
     }
 
-    private ObjectNode arguments() {
-        return ClusterCalls.none().put("shard", shard.value()).put("group", group.toString());
+    private LogOps.ObjectQuery query(Optional<String> name, boolean orStandby) {
+        return new LogOps.ObjectQuery(shard, group.toString(), name, orStandby);
     }
 
     private final class Log implements ObjectLog {
@@ -91,13 +90,13 @@ public final class ClusterObjects implements AutoCloseable {
 
         @Override
         public Listing objects() throws IOException {
-            return ObjectJson.read(call("objects.list", arguments()));
+            return call(LogOps.OBJECTS, query(Optional.empty(), false)).listing();
         }
 
         @Override
         public Optional<StripedObject> find(String name) throws IOException {
-            return ObjectJson.read(
-                            call("objects.list", arguments().put("name", name).put("orStandby", true)))
+            return call(LogOps.OBJECTS, query(Optional.of(name), true))
+                    .listing()
                     .find(name);
         }
 
@@ -121,7 +120,7 @@ public final class ClusterObjects implements AutoCloseable {
             }
             Lsn lsn = commit(tier);
             try {
-                calls.onLeader(MetadataShard.ID, "shards.touch", arguments(), calls.deadline());
+                calls.onMetadata(ShardOps.TOUCH, new ShardOps.Name(shard.value(), Optional.of(group)));
             } catch (AdminException e) {
                 throw new IOException(e.getMessage(), e);
             }
@@ -129,11 +128,11 @@ public final class ClusterObjects implements AutoCloseable {
         }
 
         private Lsn commit(StripeCommand command) throws IOException {
-            ObjectNode change = arguments().put("command", ObjectJson.text(command.encode()));
-            return new Lsn(call("objects.change", change).path("lsn").asLong());
+            return call(LogOps.CHANGE_OBJECT, new LogOps.ObjectChange(shard, group.toString(), command.encode()))
+                    .lsn();
         }
 
-        private JsonNode call(String operation, ObjectNode arguments) throws IOException {
+        private <Q, R> R call(AdminOperation<Q, R> operation, Q arguments) throws IOException {
             try {
                 return calls.onLeader(shard, operation, arguments, calls.deadline());
             } catch (AdminException e) {

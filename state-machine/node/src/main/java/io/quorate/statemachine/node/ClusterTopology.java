@@ -1,14 +1,20 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeInfo;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.route.RouteJson;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -23,10 +29,10 @@ import io.quorate.topology.plan.Step;
 import io.quorate.topology.plan.Topology;
 import io.quorate.topology.plan.Topology.Shard;
 import io.quorate.topology.route.Route;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.stripe.TierPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +40,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The topology of a cluster, over the network: how it is, and the steps that change it. Blocking. API: stable. */
 public final class ClusterTopology {
@@ -61,31 +68,21 @@ public final class ClusterTopology {
 
     /** Of all nodes, shards and routes of the cluster's metadata. What only a shard's leader knows is taken as none where there is no leader. */
     public Look look() {
-        JsonNode routes = routes();
-        ClusterLook all = admin.look();
+        ShardOps.Routes routes = routes();
+        Census all = calls.everybody();
         Map<NodeId, String> zones = new TreeMap<>();
-        for (JsonNode node : readable(all.registered())) {
-            zones.put(
-                    PeerId.parse(node.path("peer").asText()).node(),
-                    node.path("zone").asText());
-        }
-        Map<String, JsonNode> leaders = leaders(all.nodes());
+        readable(all.registered()).forEach(node -> zones.put(node.node(), node.zone()));
+        Map<ShardId, ReplicaStatus> leaders = leaders(all.nodes());
         Map<ShardId, Shard> shards = new TreeMap<>();
-        for (JsonNode record : readable(all.shards())) {
-            ShardDescriptor shard = DescriptorJson.readDescriptor(record.path("descriptor"));
-            if (record.path("state").asText().equals(ShardRecord.State.ACTIVE.name())) {
-                shards.put(
-                        shard.shard(),
-                        read(
-                                shard,
-                                Optional.ofNullable(leaders.get(shard.shard().value()))));
+        for (ShardRecord record : readable(all.shards())) {
+            ShardDescriptor shard = record.descriptor();
+            if (record.state() == ShardInfo.State.ACTIVE) {
+                shards.put(shard.shard(), read(shard, Optional.ofNullable(leaders.get(shard.shard()))));
             }
         }
         Set<NodeId> silent = new TreeSet<>(zones.keySet());
-        all.nodes().stream()
-                .filter(status -> !status.has("error"))
-                .forEach(status -> silent.remove(new NodeId(status.path("node").asText())));
-        return new Look(routes.path("version").asLong(), new Topology(zones, shards, byName(routes)), silent);
+        all.nodes().forEach(status -> silent.remove(status.node()));
+        return new Look(routes.version(), new Topology(zones, shards, byName(routes)), silent);
     }
 
     /** Names of the routes that send keys to a shard, in order. */
@@ -98,55 +95,43 @@ public final class ClusterTopology {
                 .toList();
     }
 
-    private JsonNode routes() {
-        return calls.onLeader(MetadataShard.ID, "routes.list", ClusterCalls.none(), calls.deadline());
+    private ShardOps.Routes routes() {
+        return calls.onMetadata(ShardOps.ROUTES, EMPTY);
     }
 
-    private static Map<String, Optional<Route>> byName(JsonNode routes) {
+    private static Map<String, Optional<Route>> byName(ShardOps.Routes routes) {
         Map<String, Optional<Route>> byName = new TreeMap<>();
-        routes.path("routes").properties().forEach(route -> byName.put(route.getKey(), read(route.getValue())));
+        routes.routes().forEach((name, route) -> byName.put(name, Optional.of(route)));
         return byName;
     }
 
-    private static JsonNode readable(Optional<JsonNode> list) {
+    private static <T> T readable(Optional<T> list) {
         return list.orElseThrow(() -> new AdminException(
                 "METADATA_UNAVAILABLE",
                 "the cluster's metadata could be read a moment ago, and cannot now; try again"));
     }
 
-    private static Optional<Route> read(JsonNode route) {
-        return DescriptorJson.parse(() -> RouteJson.find(route));
-    }
-
     /** Those of the latest terms. */
-    private static Map<String, JsonNode> leaders(List<JsonNode> nodes) {
-        Map<String, JsonNode> leaders = new HashMap<>();
-        for (JsonNode node : nodes) {
-            for (JsonNode replica : node.path("shards")) {
-                if (replica.path("leads").asBoolean()) {
-                    leaders.merge(
-                            replica.path("shard").asText(),
-                            replica,
-                            (one, other) -> one.path("epoch").asLong()
-                                            > other.path("epoch").asLong()
-                                    ? one
-                                    : other);
-                }
-            }
-        }
-        return leaders;
+    private static Map<ShardId, ReplicaStatus> leaders(List<NodeStatus> nodes) {
+        return nodes.stream()
+                .flatMap(node -> node.shards().stream())
+                .filter(ReplicaStatus::leads)
+                .collect(Collectors.toMap(
+                        ReplicaStatus::shard,
+                        leader -> leader,
+                        (one, other) -> one.epoch() > other.epoch() ? one : other));
     }
 
-    private static Shard read(ShardDescriptor shard, Optional<JsonNode> leader) {
+    private static Shard read(ShardDescriptor shard, Optional<ReplicaStatus> leader) {
         Map<NodeId, Role> members = new TreeMap<>();
-        List<Peer> peers = leader.map(ClusterCalls::members).orElse(shard.peers());
+        List<Peer> peers = leader.map(ReplicaStatus::peers).orElse(shard.peers());
         peers.forEach(peer -> members.put(peer.id().node(), peer.role()));
         return new Shard(
                 Optional.of(shard.application()),
-                leader.map(status -> status.path("standby").asBoolean()).orElse(shard.standby()),
+                leader.map(status -> status.isStandby()).orElse(shard.standby()),
                 (int) members.values().stream().filter(Role::votes).count(),
                 members,
-                leader.map(status -> status.path("stripes").textValue()).map(Redundancy::parse),
+                leader.flatMap(ReplicaStatus::stripes).map(Redundancy::parse),
                 Optional.of(shard.consensus()).filter(engine -> !engine.equals(Consensus.RAFT)));
     }
 
@@ -193,7 +178,7 @@ public final class ClusterTopology {
 
     private void apply(Step step, List<Step.Send> sends, PlannedMembers members) {
         if (step instanceof Step.Place place) {
-            admin.placeNode(place.node(), place.zone());
+            admin.typed().placeNode(place.node(), place.zone());
         } else if (step instanceof Step.Create create) {
             create(create);
             members.created(create.shard(), create.form());
@@ -203,7 +188,7 @@ public final class ClusterTopology {
             calls.eventually(
                     System.nanoTime() + ClusterCalls.STEP.toNanos(),
                     "node " + add.node(),
-                    () -> calls.call(peer, "hello", ClusterCalls.none(), ClusterCalls.STEP));
+                    () -> calls.call(peer, NodeOps.HELLO, EMPTY, ClusterCalls.STEP));
             members.add(add.shard(), peer.address(), add.role());
         } else if (step instanceof Step.Remove remove) {
             members.remove(remove.shard(), remove.node());
@@ -217,10 +202,10 @@ public final class ClusterTopology {
     }
 
     private void create(Step.Create create) {
-        new ShardCreation(calls, admin.progress()).create(create.shard(), arguments(create));
+        new ShardCreation(calls, admin.progress()).create(arguments(create));
     }
 
-    private static ObjectNode arguments(Step.Create create) {
+    private static ShardOps.Create arguments(Step.Create create) {
         Shard form = create.form();
         List<NodeId> voters = new ArrayList<>();
         form.members().forEach((node, role) -> {
@@ -229,9 +214,8 @@ public final class ClusterTopology {
             }
         });
         int replicas = voters.isEmpty() ? form.voters() : voters.size();
-        return DescriptorJson.putConsensus(
-                ShardCreation.arguments(create.shard(), create.application(), form.standby(), voters, replicas),
-                create.consensus());
+        return ShardOps.Create.of(
+                create.shard(), create.application(), form.standby(), voters, replicas, create.consensus());
     }
 
     /** Checks a new shard's engine with all its members, including those that later steps add. */
@@ -251,10 +235,10 @@ public final class ClusterTopology {
     }
 
     private Peer registered(NodeId node, Role role) {
-        for (JsonNode known : admin.nodes().path("nodes")) {
-            PeerId peer = PeerId.parse(known.path("peer").asText());
+        for (NodeInfo known : admin.typed().nodes()) {
+            PeerId peer = known.peer();
             if (peer.node().equals(node)) {
-                return new Peer(peer, known.path("address").asText(), role);
+                return new Peer(peer, known.address(), role);
             }
         }
         throw new AdminException("UNKNOWN_NODE", "the cluster has no node " + node);
@@ -281,27 +265,22 @@ public final class ClusterTopology {
     private void send(Step.Send step, List<Step.Send> all, boolean forGood) {
         String name = step.route();
         Optional<Route> to = step.to();
-        JsonNode routes = routes();
+        ShardOps.Routes routes = routes();
         Map<String, Optional<Route>> after = byName(routes);
         all.forEach(send -> after.put(send.route(), send.to()));
-        Optional<Route> last =
-                Optional.ofNullable(routes.path("last").get(name)).flatMap(ClusterTopology::read);
+        Optional<Route> last = Optional.ofNullable(routes.last().get(name));
         Map<ShardId, Set<ShardId>> moves =
                 last.isPresent() && to.isPresent() ? moves(name, last.get(), after) : Map.of();
-        ObjectNode change = ClusterCalls.none().put("name", name).put("dryRun", true);
-        last.ifPresent(route -> change.set("last", RouteJson.write(route)));
-        to.ifPresent(route -> change.set("after", RouteJson.write(route)));
-        change.putArray("split");
-        moves.keySet().forEach(loser -> change.withArray("/split").add(loser.value()));
-        calls.onLeader(MetadataShard.ID, "routes.change", change, calls.deadline());
-        Set<String> there = new TreeSet<>(admin.shards().path("shards").findValuesAsText("shard"));
+        List<ShardId> split = List.copyOf(moves.keySet());
+        calls.onMetadata(ShardOps.CHANGE_ROUTE, new ShardOps.Reroute(name, true, last, to, split));
+        List<ShardRecord> there = calls.shards(calls.deadline());
         moves.forEach((loser, gainers) -> {
-            if (there.contains(loser.value())) {
+            if (there.stream().anyMatch(record -> record.descriptor().shard().equals(loser))) {
                 gainers.forEach(gainer -> handOver(loser, gainer, forGood));
             }
         });
         if (forGood) {
-            calls.onLeader(MetadataShard.ID, "routes.change", change.put("dryRun", false), calls.deadline());
+            calls.onMetadata(ShardOps.CHANGE_ROUTE, new ShardOps.Reroute(name, false, last, to, split));
         }
     }
 
@@ -315,18 +294,17 @@ public final class ClusterTopology {
     }
 
     private void handOver(ShardId loser, ShardId gainer, boolean forGood) {
-        if (!admin.leader(loser).path("standby").asBoolean()) {
+        if (!admin.typed().leader(loser).isStandby()) {
             throw new AdminException(
                     "STILL_WRITABLE",
                     "keys would go from shard " + loser + " to " + gainer
                             + ", and it still takes writes: first make copies of it,"
                             + " and then let it take no more ('quorate standby demote'), as docs/topology.md shows");
         }
-        ObjectNode successor = ClusterCalls.none().put("shard", loser.value()).put("forGood", forGood);
-        successor.set("successor", admin.leader(gainer).path("history"));
-        JsonNode left;
+        Optional<Bytes> successor = admin.typed().leader(gainer).history();
+        Switchover left;
         try {
-            left = calls.onLeader(loser, "shard.demote", successor, calls.deadline());
+            left = calls.onLeader(LogOps.DEMOTE, new LogOps.Demote(loser, Optional.of(forGood), successor));
         } catch (AdminException e) {
             throw e.error().equals("REFUSED")
                     ? new AdminException(
@@ -337,7 +315,7 @@ public final class ClusterTopology {
                             e)
                     : e;
         }
-        long missing = left.path("lsn").asLong() - left.path("fork").asLong();
+        long missing = left.lsn() - left.fork().orElse(0L);
         if (missing > 0) {
             throw new AdminException(
                     "INCOMPLETE",

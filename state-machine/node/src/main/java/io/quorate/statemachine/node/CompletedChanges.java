@@ -1,16 +1,19 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -24,8 +27,7 @@ import java.util.function.Supplier;
 record CompletedChanges(ClusterCalls calls, Consumer<String> progress) {
     Peer addNode(String address, Supplier<Peer> change) {
         return orEarlierResult(change, () -> {
-            for (JsonNode node : list("nodes")) {
-                NodeRecord known = NodeRecord.read(node);
+            for (NodeRecord known : list(NodeOps.LIST, EMPTY).nodes()) {
                 if (known.address().equals(address)) {
                     return Optional.of(new Peer(known.peer(), address, Role.VOTER));
                 }
@@ -50,7 +52,8 @@ record CompletedChanges(ClusterCalls calls, Consumer<String> progress) {
     /** For a node that is not registered: tells one that was removed from a name that the cluster never had. */
     boolean wasRemoved(NodeId node) {
         try {
-            return !NodeRecord.read(new NodeRemoval(calls, progress).look(node, calls.deadline()))
+            return !new NodeRemoval(calls, progress)
+                    .look(node, calls.deadline())
                     .isRegistered();
         } catch (AdminException e) {
             if (e.error().equals("UNKNOWN_NODE")) {
@@ -76,8 +79,8 @@ record CompletedChanges(ClusterCalls calls, Consumer<String> progress) {
     }
 
     private boolean isRegistered(NodeId node) {
-        return list("nodes").findValuesAsText("peer").stream()
-                .anyMatch(peer -> PeerId.parse(peer).node().equals(node));
+        return list(NodeOps.LIST, EMPTY).nodes().stream()
+                .anyMatch(known -> known.node().equals(node));
     }
 
     private static Optional<Peer> memberAt(ShardMembers members, String address) {
@@ -91,10 +94,10 @@ record CompletedChanges(ClusterCalls calls, Consumer<String> progress) {
      * replica before it has the data, so only the replica itself can confirm its addition.
      */
     private Optional<ShardMembers> settledMembers(ShardId shard) {
-        for (JsonNode record : list("shards")) {
-            ShardDescriptor recorded = DescriptorJson.readDescriptor(record.path("descriptor"));
+        for (ShardRecord record : list(ShardOps.LIST, ShardOps.Find.ALL).shards()) {
+            ShardDescriptor recorded = record.descriptor();
             if (recorded.shard().equals(shard) && !recorded.consensus().isMultiMaster()) {
-                return Optional.of(MemberCondition.membersIn(calls.findLeader(recorded)))
+                return Optional.of(MemberCondition.membersIn(calls.locateLeader(recorded)))
                         .filter(members -> members.peers().equals(Set.copyOf(recorded.peers())));
             }
         }
@@ -102,10 +105,7 @@ record CompletedChanges(ClusterCalls calls, Consumer<String> progress) {
     }
 
     /** Makes one attempt, because the caller's timeout may have passed. */
-    private JsonNode list(String what) {
-        String leader =
-                calls.findLeader(MetadataShard.ID, List.of()).path("address").asText();
-        return calls.call(leader, what + ".list", ClusterCalls.none(), ClusterCalls.STEP)
-                .path(what);
+    private <Q, R> R list(AdminOperation<Q, R> list, Q request) {
+        return calls.call(calls.locateLeader(MetadataShard.ID, List.of()).address(), list, request, ClusterCalls.STEP);
     }
 }

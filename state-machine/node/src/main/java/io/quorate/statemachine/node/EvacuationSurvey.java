@@ -1,11 +1,9 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -24,8 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /** One observation of the cluster, from which the targets for a node's replicas are chosen. Blocking; owned by one thread. */
 final class EvacuationSurvey {
@@ -41,7 +37,7 @@ final class EvacuationSurvey {
     private final NodeId node;
     private final Map<NodeId, NodeRecord> nodes = new TreeMap<>();
     private final List<ShardRecord> shards = new ArrayList<>();
-    private final Map<String, JsonNode> statusByPeer = new HashMap<>();
+    private final Map<PeerId, NodeStatus> statusByPeer = new HashMap<>();
     private final Map<NodeId, Integer> load = new HashMap<>();
     private final Map<ShardId, Set<Peer>> confirmed = new HashMap<>();
     private final Map<ShardId, AdminException> unknown = new LinkedHashMap<>();
@@ -49,18 +45,13 @@ final class EvacuationSurvey {
     EvacuationSurvey(ClusterAdmin admin, NodeId node) {
         this.admin = admin;
         this.node = node;
-        for (JsonNode document : admin.nodes().path("nodes")) {
-            NodeRecord record = NodeRecord.read(document);
-            nodes.put(record.node(), record);
-        }
-        admin.shards().path("shards").forEach(document -> shards.add(ShardRecord.read((ObjectNode) document)));
+        admin.calls().nodes(admin.calls().deadline()).forEach(record -> nodes.put(record.node(), record));
+        shards.addAll(admin.calls().shards(admin.calls().deadline()));
         // Every later step needs the metadata shard, so it regains its redundancy first.
         shards.sort(Comparator.comparing(record -> !record.descriptor().shard().equals(MetadataShard.ID)));
         shards.forEach(record ->
                 record.descriptor().peers().forEach(peer -> load.merge(peer.id().node(), 1, Integer::sum)));
-        admin.status().stream()
-                .filter(status -> !status.has("error"))
-                .forEach(status -> statusByPeer.put(status.path("peer").asText(), status));
+        admin.typed().status().forEach(status -> statusByPeer.put(status.peer(), status));
         if (isRegistered()) {
             shards(ShardRecord.State.ACTIVE).forEach(this::confirmAbsence);
         }
@@ -114,28 +105,24 @@ final class EvacuationSurvey {
 
     /** Returns the shards that the node still serves although it has been removed from them. */
     List<ShardId> leftovers() {
-        JsonNode status = statusByPeer.getOrDefault(nodes.get(node).peer().toString(), ClusterCalls.none());
+        Optional<NodeStatus> status =
+                Optional.ofNullable(statusByPeer.get(nodes.get(node).peer()));
         return shards(ShardRecord.State.ACTIVE).stream()
-                .filter(shard -> replicaIn(status, shard).findAny().isPresent())
+                .filter(shard ->
+                        status.flatMap(its -> its.replica(shard.shard())).isPresent())
                 .filter(shard -> memberAmong(members(shard)).isEmpty())
                 .map(ShardDescriptor::shard)
                 .filter(shard -> !unknown.containsKey(shard))
                 .toList();
     }
 
-    private static Stream<JsonNode> replicaIn(JsonNode status, ShardDescriptor shard) {
-        return StreamSupport.stream(status.path("shards").spliterator(), false)
-                .filter(replica ->
-                        replica.path("shard").asText().equals(shard.shard().value()));
-    }
-
     private List<Peer> members(ShardDescriptor shard) {
         Map<PeerId, Peer> members = new LinkedHashMap<>();
         shard.peers().forEach(peer -> members.put(peer.id(), peer));
         statusByPeer.values().stream()
-                .flatMap(status -> replicaIn(status, shard))
-                .filter(replica -> replica.path("leads").asBoolean())
-                .flatMap(leader -> ClusterCalls.members(leader).stream())
+                .flatMap(status -> status.replica(shard.shard()).stream())
+                .filter(replica -> replica.leads())
+                .flatMap(leader -> leader.peers().stream())
                 .forEach(peer -> members.putIfAbsent(peer.id(), peer));
         confirmed.getOrDefault(shard.shard(), Set.of()).forEach(peer -> members.putIfAbsent(peer.id(), peer));
         return List.copyOf(members.values());
@@ -204,6 +191,6 @@ final class EvacuationSurvey {
 
     private boolean answers(NodeId other) {
         return nodes.containsKey(other)
-                && statusByPeer.containsKey(nodes.get(other).peer().toString());
+                && statusByPeer.containsKey(nodes.get(other).peer());
     }
 }

@@ -1,14 +1,15 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
+import java.util.Optional;
 
 /**
  * Follows one peer through the steps that add it to a shard. Once it has been a member it must stay one: if another caller removes it,
@@ -38,7 +39,7 @@ final class JoiningPeer {
      * @return the members on which the step is to be conditional
      * @throws AdminException {@code MEMBERS_CHANGED} if the peer was removed, or the condition no longer holds
      */
-    ShardMembers check(JsonNode leader, Peer peer) {
+    ShardMembers check(ReplicaStatus leader, Peer peer) {
         ShardMembers seen = condition.checkOthers(leader, node);
         if (admitted && seen.on(node).isEmpty()) { // a promotion takes it out for a moment
             seen = condition.checkOthers(awaitInOrOut(calls, condition.shard(), peer, calls.deadline()), node);
@@ -60,11 +61,11 @@ final class JoiningPeer {
      *
      * @return the leader's status afterwards, with or without the peer
      */
-    static JsonNode awaitInOrOut(ClusterCalls calls, ShardId shard, Peer peer, long deadline) {
+    static ReplicaStatus awaitInOrOut(ClusterCalls calls, ShardId shard, Peer peer, long deadline) {
         long other = peer.id().incarnation().value() == 1 ? 2 : 1;
         PeerId nobody = new PeerId(peer.id().node(), new Incarnation(other));
-        ObjectNode removal = ClusterCalls.none().put("shard", shard.value()).put("peer", nobody.toString());
-        calls.onLeader(shard, "peer.remove", removal, deadline);
-        return calls.leader(shard, calls.deadline());
+
+        calls.onLeader(shard, MemberOps.REMOVE, new MemberOps.Remove(shard, nobody, Optional.empty()), deadline);
+        return calls.awaitLeader(shard, calls.deadline());
     }
 }

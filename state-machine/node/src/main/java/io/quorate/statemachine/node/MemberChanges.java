@@ -1,16 +1,22 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.LeaderSpread;
 import io.quorate.statemachine.cluster.admin.RemainingVoters;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.LeaderMove;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
@@ -20,12 +26,12 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 
 /**
  * Changes of a shard's members and of its leader, step by step: every one may be repeated after any failure and then goes on where it
@@ -54,13 +60,13 @@ final class MemberChanges {
         this.admission = new PeerAdmission(calls, skips, progress);
     }
 
-    private JsonNode leader(ShardId shard) {
-        return calls.leader(shard, calls.deadline());
+    private ReplicaStatus leader(ShardId shard) {
+        return calls.awaitLeader(shard, calls.deadline());
     }
 
     /** The members of a shard, as its leader has them. */
     ShardMembers members(ShardId shard) {
-        return MemberCondition.membersIn(calls.leaderOrMaster(shard, calls.deadline()));
+        return MemberCondition.membersIn(calls.awaitLeaderOrMaster(shard, calls.deadline()));
     }
 
     /** For a caller that states no expectation: its change does not depend on the other members. */
@@ -69,85 +75,74 @@ final class MemberChanges {
     }
 
     /** Hands leadership to the voter on a node. */
-    JsonNode transferLeadership(ShardId shard, NodeId node) {
-        JsonNode leader = leader(shard);
+    PeerId transferLeadership(ShardId shard, NodeId node) {
+        ReplicaStatus leader = leader(shard);
         Peer target = member(leader, node)
                 .orElseThrow(
                         () -> new AdminException("UNKNOWN_PEER", "node " + node + " is no member of shard " + shard));
-        return isSelf(leader, target) ? leader : transfer(shard, leader, target, patience);
+        return isSelf(leader, target) ? target.id() : transfer(shard, leader, target, patience);
     }
 
     /** Moves leaders from nodes that lead more than others could; what fails is named, and the others are moved all the same. */
-    JsonNode balanceLeaders(boolean dryRun) {
+    List<LeaderMove> balanceLeaders(boolean dryRun) {
         calls.cluster(); // or says why there is none
-        List<JsonNode> answering = calls.everybodyAsJson().stream()
-                .filter(node -> !node.has("error"))
-                .toList();
-        ObjectNode answer = ClusterCalls.none();
-        answer.putArray("moves");
-        for (LeaderSpread.Move move : LeaderSpread.moves(led(answering))) {
-            ObjectNode done = answer.withArray("/moves").addObject();
-            done.put("shard", move.shard().value())
-                    .put("from", move.from().value())
-                    .put("to", move.to().value())
-                    .put("moved", false);
+        List<LeaderMove> moves = new ArrayList<>();
+        for (LeaderSpread.Move move : LeaderSpread.moves(led(calls.everybody().nodes()))) {
+            Optional<String> error = Optional.empty();
             if (!dryRun) {
                 progress.accept("shard " + move.shard() + " goes from " + move.from() + " to " + move.to());
                 try {
                     transferLeadership(move.shard(), move.to());
-                    done.put("moved", true);
+
                 } catch (AdminException e) {
                     Attempts.rethrowIfDenied(e);
-                    done.put("error", e.getMessage());
+                    error = Optional.of(e.getMessage());
                 }
             }
+            moves.add(new LeaderMove(move.shard(), move.from(), move.to(), !dryRun && error.isEmpty(), error));
         }
-        return answer;
+        return moves;
     }
 
-    private static List<LeaderSpread.Led> led(List<JsonNode> nodes) {
-        Set<String> answering =
-                nodes.stream().map(node -> node.path("peer").asText()).collect(Collectors.toSet());
+    private static List<LeaderSpread.Led> led(List<NodeStatus> nodes) {
+        Set<PeerId> answering = nodes.stream().map(node -> node.peer()).collect(Collectors.toSet());
         return nodes.stream()
-                .flatMap(node -> StreamSupport.stream(node.path("shards").spliterator(), false))
-                .filter(replica -> replica.path("leads").asBoolean())
+                .flatMap(node -> node.shards().stream())
+                .filter(replica -> replica.leads())
                 .map(leader -> new LeaderSpread.Led(
-                        new ShardId(leader.path("shard").asText()),
-                        PeerId.parse(leader.path("self").asText()).node(),
-                        ClusterCalls.members(leader).stream()
-                                .filter(peer -> peer.role() == Role.VOTER
-                                        && answering.contains(peer.id().toString()))
+                        leader.shard(),
+                        leader.self().node(),
+                        leader.peers().stream()
+                                .filter(peer -> peer.role() == Role.VOTER && answering.contains(peer.id()))
                                 .map(peer -> peer.id().node())
                                 .toList()))
                 .toList();
     }
 
-    private static boolean isSelf(JsonNode status, Peer peer) {
-        return status.path("self").asText().equals(peer.id().toString());
+    private static boolean isSelf(ReplicaStatus status, Peer peer) {
+        return status.self().equals(peer.id());
     }
 
     /** @param rest of the time for it; more than one call may take is cut to that */
-    private JsonNode transfer(ShardId shard, JsonNode leader, Peer target, Duration rest) {
+    private PeerId transfer(ShardId shard, ReplicaStatus leader, Peer target, Duration rest) {
         Duration timeout = ClusterCalls.ofOneCall(rest);
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("target", target.id().toString())
-                .put("timeoutMillis", Math.max(1, timeout.toMillis()));
+        MemberOps.Transfer request = new MemberOps.Transfer(shard, target.id(), Math.max(1, timeout.toMillis()));
         try {
-            return calls.call(leader.path("address").asText(), "leader.transfer", arguments, timeout.plus(STEP));
+            return calls.call(leader.address(), MemberOps.TRANSFER, request, timeout.plus(STEP))
+                    .leader();
         } catch (AdminException e) {
-            boolean leadsNow = calls.statusOf(shard, target)
-                    .filter(status -> status.path("leads").asBoolean())
+            boolean leadsNow = calls.replicaOn(shard, target)
+                    .filter(status -> status.leads())
                     .isPresent();
             if (leadsNow) {
-                return ClusterCalls.none().put("leader", target.id().toString());
+                return target.id();
             }
             throw e;
         }
     }
 
-    private static Optional<Peer> member(JsonNode leader, NodeId node) {
-        return ClusterCalls.members(leader).stream()
+    private static Optional<Peer> member(ReplicaStatus leader, NodeId node) {
+        return leader.peers().stream()
                 .filter(peer -> peer.id().node().equals(node))
                 .findFirst();
     }
@@ -164,7 +159,7 @@ final class MemberChanges {
     /** The same under a condition; returns the expected members with this change. */
     ShardMembers add(MemberCondition condition, String address, Role role) {
         long deadline = calls.deadline();
-        ShardDescriptor shard = descriptorOf(calls.leaderOrMaster(condition.shard(), deadline));
+        ShardDescriptor shard = descriptorOf(calls.awaitLeaderOrMaster(condition.shard(), deadline));
         new EngineChecks(calls).checkKnowsEngines(shard, address);
         Peer peer = introduce(address, deadline).withRole(role);
         if (shard.consensus().isMultiMaster()) {
@@ -191,14 +186,14 @@ final class MemberChanges {
     private void admit(ShardId shard, JoiningPeer joining, Peer peer, String address, long deadline) {
         Role role = peer.role();
         boolean vote = role == Role.VOTER;
-        JsonNode leader = leader(shard);
+        ReplicaStatus leader = leader(shard);
         Optional<Peer> present = joining.check(leader, peer).on(peer.id().node());
         present.ifPresent(member -> PeerAdmission.checkSame(shard, member, peer));
         if (role == Role.WITNESS && present.isEmpty()) {
             PeerAdmission.checkTakesWitness(shard, leader);
         }
         ShardDescriptor descriptor = descriptorOf(leader);
-        new EngineChecks(calls).checkJoining(descriptor, ClusterCalls.members(leader), peer, deadline);
+        new EngineChecks(calls).checkJoining(descriptor, leader.peers(), peer, deadline);
         // before it can apply anything; also where it is a member by an earlier call that was broken off
         skips.tell(descriptor, peer, deadline);
         if (vote && present.isPresent() && present.get().role() == Role.VOTER) {
@@ -211,8 +206,8 @@ final class MemberChanges {
                 "node " + peer.id().node() + " at " + address,
                 () -> calls.call(
                         address,
-                        "shard.open",
-                        DescriptorJson.opening(descriptor.forJoining(peer), false),
+                        ShardOps.OPEN,
+                        ShardOps.Open.of(descriptor.forJoining(peer), false),
                         ClusterCalls.remaining(deadline)));
         if (role == Role.WITNESS) {
             admission.put(descriptor, peer, joining);
@@ -267,31 +262,27 @@ final class MemberChanges {
         awaitRole(joining, shard.shard(), peer, Role.VOTER, calls.deadline());
     }
 
-    private static boolean isAtLeast(JsonNode status, Peer peer, Role role) {
-        List<Peer> members = ClusterCalls.members(status);
+    private static boolean isAtLeast(ReplicaStatus status, Peer peer, Role role) {
+        List<Peer> members = status.peers();
         return members.contains(peer.withRole(role)) || members.contains(peer.withRole(Role.VOTER));
     }
 
     /** Makes an observer of a shard a voter, once it has caught up. Where it breaks off, {@link #add} goes on. */
     void promote(ShardId shard, NodeId node) {
-        JsonNode leader = leader(shard);
+        ReplicaStatus leader = leader(shard);
         Peer peer = member(leader, node)
                 .orElseThrow(() -> new AdminException(
                         "UNKNOWN_PEER",
                         "node " + node + " is no member of shard " + shard
                                 + "; 'quorate peers add' makes it one, and goes on with a promotion that broke off"));
         PeerAdmission.checkSame(shard, peer, peer.withRole(Role.VOTER));
-        if (peer.role() == Role.VOTER && calls.statusOf(shard, peer).isEmpty()) {
+        if (peer.role() == Role.VOTER && calls.replicaOn(shard, peer).isEmpty()) {
             progress.accept("node " + node + " votes already, but does not answer");
             noteMembers(shard, calls.deadline());
             return;
         }
         new EngineChecks(calls)
-                .checkJoining(
-                        descriptorOf(leader),
-                        ClusterCalls.members(leader),
-                        peer.withRole(Role.VOTER),
-                        calls.deadline());
+                .checkJoining(descriptorOf(leader), leader.peers(), peer.withRole(Role.VOTER), calls.deadline());
         MemberCondition asFound =
                 new MemberCondition(MemberCondition.membersIn(leader), MemberCondition.Scope.GENERATION);
         JoiningPeer joining = new JoiningPeer(calls, asFound, node);
@@ -302,36 +293,38 @@ final class MemberChanges {
 
     private void awaitRole(JoiningPeer joining, ShardId shard, Peer peer, Role role, long deadline) {
         calls.eventually(deadline, peer.id().node() + " to learn that it is " + role, () -> {
-            boolean knows = calls.statusOf(shard, peer)
+            boolean knows = calls.replicaOn(shard, peer)
                     .filter(status -> isAtLeast(status, peer, role))
                     .isPresent();
             if (!knows) {
-                joining.check(calls.findLeader(shard, List.of()), peer);
+                joining.check(calls.locateLeader(shard, List.of()), peer);
                 throw new AdminException("BEHIND", peer.id().node() + " does not know yet that it is " + role);
             }
-            return ClusterCalls.none();
+            return EMPTY;
         });
     }
 
     /** Makes the node at an address part of the cluster, if it is not. */
     Peer introduce(String address, long deadline) {
         ClusterId cluster = ClusterId.parse(calls.cluster());
-        ObjectNode join = ClusterCalls.none().put("cluster", cluster.toString());
+
         long reachBy = System.nanoTime() + JOIN.toNanos();
-        JsonNode hello = Attempts.eventuallyIfReached(
-                reachBy, deadline, "node at " + address, () -> calls.call(address, "cluster.join", join, STEP));
-        Peer peer = new Peer(
-                PeerId.parse(hello.path("peer").asText()), hello.path("address").asText(), Role.VOTER);
+        NodeOps.Hello hello = Attempts.eventuallyIfReached(
+                reachBy,
+                deadline,
+                "node at " + address,
+                () -> calls.call(address, NodeOps.JOIN, new NodeOps.Join(cluster), STEP));
+        Peer peer = new Peer(hello.peer(), hello.address(), Role.VOTER);
         calls.eventually(deadline, "node at " + address, () -> {
-            JsonNode now = calls.call(address, "status", ClusterCalls.none(), STEP);
-            return calls.call(now.path("address").asText(), "hello", ClusterCalls.none(), STEP);
+            NodeStatus now = calls.call(address, StatusRequest.STATUS, StatusRequest.ALL, STEP);
+            return calls.call(now.address(), NodeOps.HELLO, EMPTY, STEP);
         });
-        calls.register(peer, hello, deadline);
+        calls.register(peer, hello.featureLevels(), deadline);
         return peer;
     }
 
-    private static ShardDescriptor descriptorOf(JsonNode leaderStatus) {
-        return DescriptorJson.readDescriptor(leaderStatus.path("descriptor"));
+    private static ShardDescriptor descriptorOf(ReplicaStatus leaderStatus) {
+        return leaderStatus.descriptor().orElseThrow();
     }
 
     /**
@@ -340,15 +333,12 @@ final class MemberChanges {
      *
      * @return the leader's last status
      */
-    JsonNode noteMembers(ShardId shard, long deadline) {
+    ReplicaStatus noteMembers(ShardId shard, long deadline) {
         return calls.eventually(deadline, "the members of shard " + shard + " to be recorded", () -> {
-            JsonNode leader = leader(shard);
-            ObjectNode arguments = ClusterCalls.none()
-                    .put("shard", shard.value())
-                    .put("generation", leader.path("generation").asLong());
-            arguments.set("peers", leader.path("peers"));
-            calls.onLeader(MetadataShard.ID, "shards.members", arguments, deadline);
-            JsonNode after = leader(shard);
+            ReplicaStatus leader = leader(shard);
+            ShardOps.Members arguments = new ShardOps.Members(shard.value(), leader.generation(), leader.peers());
+            calls.onLeader(MetadataShard.ID, ShardOps.NOTE_MEMBERS, arguments, deadline);
+            ReplicaStatus after = leader(shard);
             if (!MemberCondition.membersIn(after).equals(MemberCondition.membersIn(leader))) {
                 throw new AdminException(AdminProtocol.CHANGING, "the members of shard " + shard + " keep changing");
             }
@@ -371,26 +361,26 @@ final class MemberChanges {
         // before anything changes: that there is no such node is a refusal
         Optional<Peer> found = condition.expected().on(node).or(() -> registered(node, deadline));
         if (found.isEmpty() && new CompletedChanges(calls, progress).wasRemoved(node)) {
-            condition.checkRemoval(calls.leaderOrMaster(shard, deadline), node);
+            condition.checkRemoval(calls.awaitLeaderOrMaster(shard, deadline), node);
             return condition.expected();
         }
         Peer known = found.orElseThrow(() -> new AdminException("UNKNOWN_PEER", "the cluster has no node " + node));
-        ShardDescriptor descriptor = descriptorOf(calls.leaderOrMaster(shard, deadline));
+        ShardDescriptor descriptor = descriptorOf(calls.awaitLeaderOrMaster(shard, deadline));
         if (descriptor.consensus().isMultiMaster()) {
             new RosterChanges(calls, descriptor, condition, progress).remove(known);
             return condition.expected().without(node);
         }
-        JsonNode before = calls.eventually(deadline, "removal of " + node, () -> takeOut(condition, known, deadline));
+        ReplicaStatus before =
+                calls.eventually(deadline, "removal of " + node, () -> takeOut(condition, known, deadline));
         // also where it is no member (any more): a removal that was broken off before this goes on here
-        JsonNode after = noteMembers(shard, calls.afterProgress(deadline));
+        ReplicaStatus after = noteMembers(shard, calls.afterProgress(deadline));
         if (member(after, node).isPresent()) {
             throw new AdminException(
                     ShardMembers.CHANGED,
                     "another caller added node " + node + " to shard " + shard
                             + " while it was being removed; it is a member and keeps its data");
         }
-        ObjectNode close = DescriptorJson.write(descriptorOf(before))
-                .put(AdminProtocol.ABSENT_AT, after.path("committedIndex").asLong());
+        ShardOps.Close close = new ShardOps.Close(descriptorOf(before), Optional.of(after.committedIndex()));
         forget(shard, close, member(before, node).orElse(known));
         return condition.expected().without(node);
     }
@@ -406,11 +396,11 @@ final class MemberChanges {
      *
      * @return the leader's status before the removal
      */
-    private JsonNode takeOut(MemberCondition condition, Peer known, long deadline) {
+    private ReplicaStatus takeOut(MemberCondition condition, Peer known, long deadline) {
         ShardId shard = condition.shard();
         NodeId node = known.id().node();
-        JsonNode first = leader(shard);
-        JsonNode leader = condition.checkRemoval(first, node).on(node).isPresent()
+        ReplicaStatus first = leader(shard);
+        ReplicaStatus leader = condition.checkRemoval(first, node).on(node).isPresent()
                 ? first
                 : JoiningPeer.awaitInOrOut(calls, shard, known, deadline);
         ShardMembers seen = condition.checkRemoval(leader, node);
@@ -419,22 +409,18 @@ final class MemberChanges {
             progress.accept("node " + node + " is no member of shard " + shard);
             return leader;
         }
-        List<Peer> staying = ClusterCalls.members(leader).stream()
+        List<Peer> staying = leader.peers().stream()
                 .filter(peer -> peer.role().votes() && !peer.id().node().equals(node))
                 .toList();
         checkQuorum(shard, leader, leaving.get(), staying, deadline);
         handOver(shard, leaving.get(), staying, calls.afterProgress(deadline));
-        ObjectNode removal = ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("peer", leaving.get().id().toString());
-        MemberCondition.write(removal, seen);
+        MemberOps.Remove removal = new MemberOps.Remove(shard, leaving.get().id(), MemberCondition.on(seen));
         long removeBy = calls.afterProgress(deadline);
         try {
             calls.eventually(removeBy, "'peer.remove' on the leader of " + shard, () -> {
-                JsonNode heir = calls.findLeader(shard, List.of());
+                ReplicaStatus heir = calls.locateLeader(shard, List.of());
                 condition.withMembers(seen).checkRemoval(heir, node);
-                return calls.call(
-                        heir.path("address").asText(), "peer.remove", removal, ClusterCalls.remaining(removeBy));
+                return calls.call(heir.address(), MemberOps.REMOVE, removal, ClusterCalls.remaining(removeBy));
             });
         } catch (AdminException e) {
             throw MemberCondition.retried(e);
@@ -443,7 +429,7 @@ final class MemberChanges {
     }
 
     /** What speaks against a voter may pass: one that was just opened applies its log again, and hears of its leader soon. */
-    private void checkQuorum(ShardId shard, JsonNode leader, Peer leaving, List<Peer> staying, long deadline) {
+    private void checkQuorum(ShardId shard, ReplicaStatus leader, Peer leaving, List<Peer> staying, long deadline) {
         long soon = Math.min(deadline, System.nanoTime() + OPENING.toNanos());
         RemainingVoters remaining = Attempts.settled(
                 soon,
@@ -468,7 +454,7 @@ final class MemberChanges {
     /** Until somebody else leads: whoever it is, since an election may come between. */
     private void handOver(ShardId shard, Peer leaving, List<Peer> staying, long deadline) {
         calls.eventually(deadline, leaving.id().node() + " to hand over " + shard, () -> {
-            JsonNode leader = calls.findLeader(shard, List.of());
+            ReplicaStatus leader = calls.locateLeader(shard, List.of());
             if (!isSelf(leader, leaving)) {
                 return leader;
             }
@@ -479,19 +465,15 @@ final class MemberChanges {
     }
 
     private Optional<Peer> registered(NodeId node, long deadline) {
-        JsonNode answer = calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), deadline);
-        for (JsonNode known : answer.path("nodes")) {
-            PeerId id = PeerId.parse(known.path("peer").asText());
-            if (id.node().equals(node)) {
-                return Optional.of(new Peer(id, known.path("address").asText(), Role.VOTER));
-            }
-        }
-        return Optional.empty();
+        return calls.nodes(deadline).stream()
+                .filter(known -> known.node().equals(node))
+                .map(known -> new Peer(known.peer(), known.address(), Role.VOTER))
+                .findFirst();
     }
 
-    private void forget(ShardId shard, ObjectNode close, Peer peer) {
+    private void forget(ShardId shard, ShardOps.Close close, Peer peer) {
         try {
-            calls.callChecked(peer, "shard.close", close, STEP);
+            calls.callChecked(peer, ShardOps.CLOSE, close, STEP);
         } catch (AdminException e) {
             progress.accept(
                     "the data of shard " + shard + " on " + peer.id().node() + " was not deleted: " + e.getMessage());

@@ -1,10 +1,8 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
@@ -12,6 +10,7 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -34,9 +33,9 @@ record MemberCondition(ShardMembers expected, Scope scope) {
     }
 
     /** The members in a shard's status. */
-    static ShardMembers membersIn(JsonNode status) {
-        ShardDescriptor shard = DescriptorJson.readDescriptor(status.path("descriptor"));
-        return new ShardMembers(shard.shard(), shard.generation(), Set.copyOf(ClusterCalls.members(status)));
+    static ShardMembers membersIn(ReplicaStatus status) {
+        ShardDescriptor shard = status.descriptor().orElseThrow();
+        return new ShardMembers(shard.shard(), shard.generation(), Set.copyOf(status.peers()));
     }
 
     ShardId shard() {
@@ -53,14 +52,13 @@ record MemberCondition(ShardMembers expected, Scope scope) {
      *
      * @return the members that the leader has
      */
-    ShardMembers checkOthers(JsonNode leader, NodeId node) {
+    ShardMembers checkOthers(ReplicaStatus leader, NodeId node) {
         ShardMembers seen = membersIn(leader);
-        if (scope == Scope.MEMBERS_AT_LEADER
-                && !leader.path(ExpectedMembers.SUPPORTED).asBoolean()) {
+        if (scope == Scope.MEMBERS_AT_LEADER && !leader.comparesMembers()) {
             throw new AdminException(
                     "UNSUPPORTED",
                     "the leader of shard " + shard() + " at "
-                            + leader.path("address").asText()
+                            + leader.address()
                             + " runs a version that cannot make a change of members conditional; upgrade it");
         }
         boolean holds = scope == Scope.GENERATION
@@ -73,7 +71,7 @@ record MemberCondition(ShardMembers expected, Scope scope) {
     }
 
     /** Checks that the node may be removed: it is the member that was expected, or it is gone already. */
-    ShardMembers checkRemoval(JsonNode leader, NodeId node) {
+    ShardMembers checkRemoval(ReplicaStatus leader, NodeId node) {
         ShardMembers seen = checkOthers(leader, node);
         if (scope != Scope.GENERATION && seen.on(node).isPresent() && !seen.equals(expected)) {
             throw changed(expected, seen);
@@ -116,8 +114,8 @@ record MemberCondition(ShardMembers expected, Scope scope) {
                 : failure;
     }
 
-    /** Makes the arguments of {@code peer.put} or {@code peer.remove} conditional on these members. */
-    static ObjectNode write(ObjectNode arguments, ShardMembers members) {
-        return ExpectedMembers.write(arguments, members.generation(), members.peers());
+    /** Returns what makes a request conditional on these members. */
+    static Optional<MemberOps.Expected> on(ShardMembers members) {
+        return Optional.of(new MemberOps.Expected(members.generation(), members.peers()));
     }
 }

@@ -1,8 +1,11 @@
 package io.quorate.statemachine.node;
 
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.EvacuationReport.Move;
@@ -64,10 +67,9 @@ public final class NodeEvacuation {
         if (!survey.isRegistered()) {
             return alreadyRemoved();
         }
-        PeerId newcomer = PeerId.parse(admin.calls()
-                .call(address, "hello", ClusterCalls.none(), ClusterCalls.STEP)
-                .path("peer")
-                .asText());
+        PeerId newcomer = admin.calls()
+                .call(address, NodeOps.HELLO, EMPTY, ClusterCalls.STEP)
+                .peer();
         List<Replica> replicas = survey.replicas().stream()
                 .filter(replica -> !replica.leaving().id().equals(newcomer)
                         || replica.successors().contains(replica.leaving()))
@@ -85,7 +87,7 @@ public final class NodeEvacuation {
         pass.moveChunks(Set.of(newcomer.node()));
         boolean removes = !dryRun && !sameName && pass.problems.isEmpty();
         if (removes) {
-            pass.attempt("node " + node, () -> admin.removeNode(node));
+            pass.attempt("node " + node, () -> admin.typed().removeNode(node));
         }
         return pass.report(removes && pass.problems.isEmpty());
     }
@@ -121,7 +123,7 @@ public final class NodeEvacuation {
     }
 
     private EvacuationReport alreadyRemoved() {
-        admin.removableNode(node); // throws if the cluster never had it
+        admin.typed().removableNode(node); // throws if the cluster never had it
         return new EvacuationReport(List.of(), List.of(), 0, List.of(), true);
     }
 
@@ -153,7 +155,7 @@ public final class NodeEvacuation {
 
         void closeToNewData() {
             if (!dryRun) {
-                admin.useNode(node, ChunkUse.NONE);
+                admin.typed().useNode(node, ChunkUse.NONE);
                 survey.leftovers().forEach(shard -> attempt("shard " + shard, () -> admin.removePeer(shard, node)));
             }
         }

@@ -1,20 +1,21 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.cluster.rpc.NodeProblems;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.List;
@@ -61,18 +62,17 @@ final class PeerAdmission {
         }
 
         /** Returns how many entries it is behind; empty if it does not say. */
-        OptionalLong look(JsonNode leader) {
-            Optional<JsonNode> status = calls.statusOf(shard, peer)
-                    .filter(its -> its.path("appliedIndex").isIntegralNumber());
+        OptionalLong look(ReplicaStatus leader) {
+            Optional<ReplicaStatus> status = calls.replicaOn(shard, peer);
             if (status.isEmpty()) {
                 progress.accept(node() + " does not say how far it is");
                 return OptionalLong.empty();
             }
-            JsonNode reported = status.get().path(NodeProblems.PROBLEM);
-            problem = reported.isTextual() ? "; it reports: " + reported.asText() : "";
-            long applied = status.get().path("appliedIndex").asLong();
-            long received = status.get().path("receivedBytes").asLong();
-            long committed = leader.path("committedIndex").asLong();
+            problem =
+                    status.get().problem().map(text -> "; it reports: " + text).orElse("");
+            long applied = status.get().appliedIndex();
+            long received = status.get().receivedBytes();
+            long committed = leader.committedIndex();
             long behind = committed - applied;
             if (behind < leastBehind || received > mostReceived) {
                 until = calls.deadline();
@@ -88,8 +88,8 @@ final class PeerAdmission {
 
         /** While the leader at an address brings it up to date. */
         void watch(String address) {
-            Optional<JsonNode> leader = leader();
-            if (leader.isPresent() && !leader.get().path("address").asText().equals(address)) {
+            Optional<ReplicaStatus> leader = leader();
+            if (leader.isPresent() && !leader.get().address().equals(address)) {
                 throw new AdminException("NOT_LEADER", address + " does not lead shard " + shard + " any more");
             }
             leader.ifPresent(this::look);
@@ -102,9 +102,9 @@ final class PeerAdmission {
             }
         }
 
-        private Optional<JsonNode> leader() {
+        private Optional<ReplicaStatus> leader() {
             try {
-                return Optional.of(calls.findLeader(shard, List.of()));
+                return Optional.of(calls.locateLeader(shard, List.of()));
             } catch (AdminException none) {
                 return Optional.empty();
             }
@@ -138,23 +138,20 @@ final class PeerAdmission {
         joining.admitted();
     }
 
-    private JsonNode tryToPut(ShardDescriptor descriptor, Peer peer, Approach approach, JoiningPeer joining) {
+    private Peer tryToPut(ShardDescriptor descriptor, Peer peer, Approach approach, JoiningPeer joining) {
         ShardId shard = descriptor.shard();
-        ObjectNode arguments = ClusterCalls.none().put("shard", shard.value());
+
         // the leader lets nobody in who was not told of all entries that it knows to be skipped
-        arguments.putArray("told");
-        skips.tell(descriptor, peer, approach.until())
-                .forEach(lsn -> arguments.withArray("/told").add(lsn.value()));
-        arguments.set("peer", DescriptorJson.write(peer));
-        DescriptorJson.putConsensus(arguments, descriptor.consensus());
-        arguments.put("timeoutMillis", AdminProtocol.MOST_TIMEOUT.toMillis());
-        JsonNode leader = calls.findLeader(shard, List.of());
+        List<Lsn> told = skips.tell(descriptor, peer, approach.until());
+        ReplicaStatus leader = calls.locateLeader(shard, List.of());
         requireNoDemotion(leader, shard, peer);
-        MemberCondition.write(arguments, joining.check(leader, peer));
-        String address = leader.path("address").asText();
+        Optional<MemberOps.Expected> expected = MemberCondition.on(joining.check(leader, peer));
+        MemberOps.Put request = new MemberOps.Put(
+                shard, told, peer, descriptor.consensus(), AdminProtocol.MOST_TIMEOUT.toMillis(), expected);
+        String address = leader.address();
         try {
             return calls.watched(
-                    () -> calls.call(address, "peer.put", arguments, AdminProtocol.MOST_TIMEOUT),
+                    () -> calls.call(address, MemberOps.PUT, request, AdminProtocol.MOST_TIMEOUT),
                     () -> approach.watch(address));
         } catch (AdminException e) {
             throw MemberCondition.retried(e);
@@ -188,17 +185,16 @@ final class PeerAdmission {
     }
 
     /** Before a replica is opened that the leader would not let in. */
-    static void checkTakesWitness(ShardId shard, JsonNode leader) {
+    static void checkTakesWitness(ShardId shard, ReplicaStatus leader) {
         if (shard.equals(MetadataShard.ID)) {
             throw new AdminException(
                     "REFUSED", "the metadata shard is small, and has no witness: make that node a voter of it");
         }
-        if (ClusterCalls.members(leader).stream()
-                .anyMatch(member -> !member.role().holdsData())) {
+        if (leader.peers().stream().anyMatch(member -> !member.role().holdsData())) {
             throw new AdminException(
                     "REFUSED", "shard " + shard + " has a witness, and one at most; remove that first");
         }
-        int level = leader.path("versions").path("featureLevel").asInt();
+        int level = leader.versions().orElseThrow().featureLevel();
         if (level < VersionSupport.WITNESS) {
             throw new AdminException(
                     "REFUSED",
@@ -208,8 +204,8 @@ final class PeerAdmission {
         }
     }
 
-    private static void requireNoDemotion(JsonNode leader, ShardId shard, Peer peer) {
-        if (!peer.role().votes() && ClusterCalls.members(leader).contains(peer.withRole(Role.VOTER))) {
+    private static void requireNoDemotion(ReplicaStatus leader, ShardId shard, Peer peer) {
+        if (!peer.role().votes() && leader.peers().contains(peer.withRole(Role.VOTER))) {
             NodeId node = peer.id().node();
             throw new AdminException(
                     "REFUSED",
@@ -223,7 +219,7 @@ final class PeerAdmission {
     void awaitCaughtUp(ShardId shard, Peer peer, JoiningPeer joining) {
         Approach approach = new Approach(shard, peer);
         Attempts.eventually(approach::until, peer.id().node() + " to catch up", () -> {
-            JsonNode leader = calls.leader(shard, calls.deadline());
+            ReplicaStatus leader = calls.awaitLeader(shard, calls.deadline());
             joining.check(leader, peer);
             OptionalLong behind = approach.look(leader);
             if (behind.isEmpty() || behind.getAsLong() > CLOSE_ENTRIES) {
@@ -234,7 +230,7 @@ final class PeerAdmission {
                                         ? " does not answer, or does not serve shard " + shard
                                         : " is " + behind.getAsLong() + " entries behind" + approach.problem));
             }
-            return ClusterCalls.none();
+            return EMPTY;
         });
     }
 }

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.RemainingVoters;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -52,8 +52,8 @@ final class PeerReplacement {
 
     /** Returns the members after the node at this address has taken the old member's place. */
     ShardMembers by(String address) {
-        ShardDescriptor descriptor = DescriptorJson.readDescriptor(
-                calls.leaderOrMaster(shard, calls.deadline()).path("descriptor"));
+        ShardDescriptor descriptor =
+                calls.awaitLeaderOrMaster(shard, calls.deadline()).descriptor().orElseThrow();
         new EngineChecks(calls).checkKnowsEngines(descriptor, address);
         Peer newcomer = changes.introduce(address, calls.deadline());
         if (descriptor.consensus().isMultiMaster()) {
@@ -90,9 +90,8 @@ final class PeerReplacement {
     }
 
     private ShardMembers recorded() {
-        JsonNode list = calls.onLeader(MetadataShard.ID, "shards.list", ClusterCalls.none(), calls.deadline());
-        for (JsonNode record : list.path("shards")) {
-            ShardDescriptor descriptor = DescriptorJson.readDescriptor(record.path("descriptor"));
+        for (ShardRecord record : calls.shards(calls.deadline())) {
+            ShardDescriptor descriptor = record.descriptor();
             if (descriptor.shard().equals(shard)) {
                 return new ShardMembers(shard, descriptor.generation(), Set.copyOf(descriptor.peers()));
             }
@@ -172,14 +171,14 @@ final class PeerReplacement {
     }
 
     private boolean isFailedAndDispensable(ShardMembers members, Peer leaving) {
-        JsonNode leader = calls.leader(shard, calls.deadline());
+        ReplicaStatus leader = calls.awaitLeader(shard, calls.deadline());
         List<Peer> staying = otherVoters(members);
         return staying.size() > 1
                 && !isHealthy(leader, leaving)
                 && RemainingVoters.look(calls, shard, leader, staying).areQuorum();
     }
 
-    private boolean isHealthy(JsonNode leader, Peer peer) {
+    private boolean isHealthy(ReplicaStatus leader, Peer peer) {
         return RemainingVoters.look(calls, shard, leader, List.of(peer)).areQuorum();
     }
 
@@ -187,7 +186,7 @@ final class PeerReplacement {
     private void checkTakesNewWitness(ShardMembers members, Peer newcomer) {
         long deadline = calls.deadline();
         calls.eventually(deadline, "the voters of shard " + shard, () -> {
-            JsonNode leader = calls.findLeader(shard, List.of());
+            ReplicaStatus leader = calls.locateLeader(shard, List.of());
             for (Peer voter : otherVoters(members)) {
                 if (!isHealthy(leader, voter)) {
                     throw new AdminException(
@@ -196,10 +195,9 @@ final class PeerReplacement {
                                     + voter.id().node() + " is down or lags; replace that node first");
                 }
             }
-            ShardDescriptor joining =
-                    DescriptorJson.readDescriptor(leader.path("descriptor")).forJoining(newcomer);
+            ShardDescriptor joining = leader.descriptor().orElseThrow().forJoining(newcomer);
             return calls.call(
-                    newcomer, "shard.open", DescriptorJson.opening(joining, false), ClusterCalls.remaining(deadline));
+                    newcomer, ShardOps.OPEN, ShardOps.Open.of(joining, false), ClusterCalls.remaining(deadline));
         });
     }
 

@@ -1,14 +1,15 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.admin.EngineChecks;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.cluster.metadata.RosterJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -40,23 +41,22 @@ final class RosterChanges {
         this.progress = progress;
     }
 
-    private ObjectNode arguments() {
-        return ClusterCalls.none()
-                .put("shard", shard.shard().value())
-                .put("generation", condition.expected().generation().value());
+    private MemberOps.Roster send(MemberOps.Edit edit, Optional<MemberOps.Expected> expected, boolean dryRun) {
+        long generation = condition.expected().generation().value();
+        return calls.onMetadata(
+                MemberOps.CHANGE_ROSTER, new MemberOps.Change(shard.shard(), generation, edit, expected, dryRun));
     }
 
-    private ReplicaRoster decide(ObjectNode change) {
-        if (condition.scope() != MemberCondition.Scope.GENERATION) {
-            MemberCondition.write(change, condition.expected());
-        }
-        return RosterJson.read(calls.onLeader(MetadataShard.ID, AdminProtocol.ROSTER_CHANGE, change, calls.deadline()));
+    private ReplicaRoster decide(MemberOps.Edit edit) {
+        boolean conditional = condition.scope() != MemberCondition.Scope.GENERATION;
+        return send(edit, conditional ? MemberCondition.on(condition.expected()) : Optional.empty(), false)
+                .roster();
     }
 
-    private JsonNode configure(Peer peer, ReplicaRoster roster) {
-        ObjectNode arguments = arguments().put("peer", peer.id().toString());
-        arguments.set("roster", RosterJson.write(roster));
-        return calls.call(peer, AdminProtocol.ROSTER_PUT, arguments, STEP);
+    private Empty configure(Peer peer, ReplicaRoster roster) {
+        long generation = condition.expected().generation().value();
+        MemberOps.Announce news = new MemberOps.Announce(shard.shard(), generation, Optional.of(peer.id()), 0, roster);
+        return calls.call(peer, MemberOps.PUT_ROSTER, news, STEP);
     }
 
     /** Tells all that answer, and waits until at least one has the roster on its disk. */
@@ -74,25 +74,26 @@ final class RosterChanges {
                 throw new AdminException("BEHIND", "no replica has the change yet: " + String.join("; ", failures));
             }
             failures.forEach(progress);
-            return ClusterCalls.none();
+            return EMPTY;
         });
     }
 
     /** Returns the replica that an unfinished replacement has added in place of the one on a node. */
     Optional<Peer> successorOf(NodeId old) {
-        JsonNode document = calls.onLeader(
-                MetadataShard.ID, AdminProtocol.ROSTER_CHANGE, arguments().put("dryRun", true), calls.deadline());
-        ReplicaRoster roster = RosterJson.read(document);
+        MemberOps.Roster current = send(MemberOps.Edit.NONE, Optional.empty(), true);
+        ReplicaRoster roster = current.roster();
         return roster.peers().stream()
                 .filter(peer -> roster.joined().get(peer) == roster.version())
-                .filter(peer -> document.path(RosterJson.REPLACES).asText().equals(old.value()))
+                .filter(peer -> current.replaces().equals(Optional.of(old)))
                 .findFirst();
     }
 
     /** Adds the newcomer, and removes the replica on the old node once the newcomer has caught up. Returns the members afterwards. */
     ShardMembers replace(NodeId old, Peer newcomer) {
         ShardMembers seen = new ShardMembers(
-                shard.shard(), shard.generation(), decide(arguments()).joined().keySet());
+                shard.shard(),
+                shard.generation(),
+                decide(MemberOps.Edit.NONE).joined().keySet());
         if (condition.scope() != MemberCondition.Scope.GENERATION) {
             condition.checkReplacement(seen, old, newcomer.id());
         }
@@ -104,7 +105,7 @@ final class RosterChanges {
             throw PeerReplacement.alreadyAMember(
                     shard.shard(), old, newcomer.id().node());
         }
-        expecting(seen).add(newcomer, arguments().put(RosterJson.REPLACES, old.value()));
+        expecting(seen).add(newcomer, Optional.of(old));
         progress.accept("completing the replacement of " + old + " in shard " + shard.shard());
         if (!newcomer.id().node().equals(old)) {
             leaving.or(() -> condition.expected().on(old)).ifPresent(expecting(seen.with(newcomer))::remove);
@@ -119,12 +120,13 @@ final class RosterChanges {
     }
 
     void add(Peer peer) {
-        add(peer, arguments());
+        add(peer, Optional.empty());
     }
 
-    private void add(Peer peer, ObjectNode change) {
+    private void add(Peer peer, Optional<NodeId> replaces) {
         new EngineChecks(calls).checkJoining(shard, shard.peers(), peer, calls.deadline());
-        ReplicaRoster roster = decide(change.set("add", DescriptorJson.write(peer)));
+        ReplicaRoster roster =
+                decide(new MemberOps.Edit(Optional.of(peer), replaces, Optional.empty(), Optional.empty()));
         try {
             open(peer, roster);
         } catch (AdminException e) {
@@ -147,11 +149,11 @@ final class RosterChanges {
     private void open(Peer peer, ReplicaRoster roster) {
         long deadline = calls.deadline();
         // A replica that the shard was created with may not have been opened yet.
-        ObjectNode opening = DescriptorJson.opening(
-                        shard.withPeers(roster.peers()), roster.joined().get(peer) == 0)
-                .put("peer", peer.id().toString());
+        boolean found = roster.joined().get(peer) == 0;
+        ShardOps.Open opening =
+                new ShardOps.Open(shard.withPeers(roster.peers()), found, Optional.of(peer.id()), Optional.empty());
         calls.eventually(deadline, "node " + peer.id().node() + " at " + peer.address(), () -> {
-            calls.call(peer, "shard.open", opening, ClusterCalls.remaining(deadline));
+            calls.call(peer, ShardOps.OPEN, opening, ClusterCalls.remaining(deadline));
             return configure(peer, roster);
         });
     }
@@ -161,12 +163,11 @@ final class RosterChanges {
         long[] deadline = {calls.deadline()};
         long[] seen = {0};
         Attempts.eventually(() -> deadline[0], peer.id().node() + " to catch up", () -> {
-            JsonNode status = calls.statusOf(shard.shard(), peer).orElseGet(ClusterCalls::none);
-            if (ClusterCalls.members(status).contains(peer)) {
+            Optional<ReplicaStatus> status = calls.replicaOn(shard.shard(), peer);
+            if (status.filter(its -> its.peers().contains(peer)).isPresent()) {
                 return status;
             }
-            long now = status.path("appliedLsn").asLong()
-                    + status.path("receivedBytes").asLong();
+            long now = status.map(its -> its.appliedLsn() + its.receivedBytes()).orElse(0L);
             if (now > seen[0]) {
                 seen[0] = now;
                 deadline[0] = calls.deadline();
@@ -174,7 +175,7 @@ final class RosterChanges {
             throw new AdminException(
                     "BEHIND",
                     peer.id().node() + " has not caught up with shard " + shard.shard() + ": "
-                            + status.path("problem").asText("it needs one other replica that answers"));
+                            + status.flatMap(ReplicaStatus::problem).orElse("it needs one other replica that answers"));
         });
     }
 
@@ -182,7 +183,7 @@ final class RosterChanges {
     void remove(Peer known) {
         long deadline = calls.deadline();
         calls.eventually(deadline, "removal of " + known.id().node(), () -> {
-            ReplicaRoster before = decide(arguments());
+            ReplicaRoster before = decide(MemberOps.Edit.NONE);
             Optional<Peer> leaving = before.on(known.id().node());
             ShardMembers seen = new ShardMembers(
                     shard.shard(), shard.generation(), before.joined().keySet());
@@ -196,7 +197,7 @@ final class RosterChanges {
             } catch (AdminException e) {
                 throw MemberCondition.retried(e);
             }
-            return ClusterCalls.none();
+            return EMPTY;
         });
     }
 
@@ -206,7 +207,8 @@ final class RosterChanges {
         boolean down = before.on(node).isPresent()
                 && before.joined().size() > 1
                 && !new RosterHandover(calls, shard, before, leaving).attempt(deadline);
-        ReplicaRoster after = decide(arguments().put("remove", node.value()).put("version", before.version()));
+        ReplicaRoster after = decide(new MemberOps.Edit(
+                Optional.empty(), Optional.empty(), Optional.of(node), Optional.of(before.version())));
         announce(after, after.peers());
         if (down) {
             progress.accept(leaving.id() + " is down; " + AbsentReplicas.OUTSTANDING_WRITES);
@@ -221,10 +223,8 @@ final class RosterChanges {
     }
 
     /** Deletes a node's replica, unless that version of the roster or a later one has added it. */
-    private JsonNode delete(Peer peer, ReplicaRoster current, long version) {
-        ObjectNode arguments =
-                DescriptorJson.write(shard).put("peer", peer.id().toString()).put("joinedBefore", version);
-        arguments.set("roster", RosterJson.write(current));
-        return calls.callChecked(peer, AdminProtocol.ROSTER_DROP, arguments, STEP);
+    private ShardOps.Closed delete(Peer peer, ReplicaRoster current, long version) {
+        MemberOps.Drop drop = new MemberOps.Drop(shard, Optional.of(peer.id()), version, Optional.of(current));
+        return calls.callChecked(peer, MemberOps.DROP, drop, STEP);
     }
 }

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.RosterJson;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
+import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.MembersOperations;
@@ -55,17 +55,17 @@ final class RosterHandover {
 
     private boolean hasJoined(Peer peer) {
         return calls
-                .statusOf(shard.shard(), peer)
-                .filter(status -> status.path("self").asText().equals(peer.id().toString()))
+                .replicaOn(shard.shard(), peer)
+                .filter(status -> status.self().equals(peer.id()))
                 .stream()
-                .flatMap(status -> ClusterCalls.members(status).stream())
+                .flatMap(status -> status.peers().stream())
                 .anyMatch(member -> member.id().equals(peer.id()));
     }
 
     private boolean answers() {
         try {
-            JsonNode hello = calls.call(leaving, "hello", ClusterCalls.none(), ClusterCalls.STEP);
-            return hello.path("peer").asText().equals(leaving.id().toString());
+            NodeOps.Hello hello = calls.call(leaving, NodeOps.HELLO, EMPTY, ClusterCalls.STEP);
+            return hello.peer().equals(leaving.id());
         } catch (AdminException unreachable) {
             Attempts.rethrowIfDenied(unreachable);
             return false;
@@ -84,14 +84,10 @@ final class RosterHandover {
     }
 
     private void handOver(Duration timeout) {
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.shard().value())
-                .put("generation", shard.generation().value())
-                .put("peer", leaving.id().toString())
-                .put("timeoutMillis", Math.max(1, timeout.toMillis()))
-                .set("roster", RosterJson.write(roster));
+        MemberOps.Announce arguments =
+                MemberOps.Announce.to(leaving.id(), shard, roster, Math.max(1, timeout.toMillis()));
         try {
-            calls.call(leaving, AdminProtocol.HAND_OVER, arguments, timeout.plus(ClusterCalls.STEP));
+            calls.call(leaving, MemberOps.HAND_OVER, arguments, timeout.plus(ClusterCalls.STEP));
         } catch (AdminException e) {
             // A node whose addition was interrupted may have no replica.
             if (!e.error().equals("UNKNOWN_SHARD")) {

@@ -1,12 +1,11 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveReading.Stage;
@@ -85,15 +84,15 @@ public final class ShardRestore {
         this.progress = progress;
     }
 
-    /** Takes the name and chooses the members, as {@link ClusterAdmin#createShard} does; answers with the record for the next steps. */
-    public JsonNode reserve(ShardId shard, List<NodeId> nodes, int replicas) {
+    /** Takes the name and chooses the members, as {@link TypedAdmin#createShard} does; answers with the record for the next steps. */
+    public ShardRecord reserve(ShardId shard, List<NodeId> nodes, int replicas) {
         return reserve(shard, nodes, replicas, Consensus.RAFT);
     }
 
     /** The same with a choice of the consensus engine. An archive does not depend on the engine of the shard that wrote it. */
-    public JsonNode reserve(ShardId shard, List<NodeId> nodes, int replicas, Consensus consensus) {
-        ObjectNode arguments = ShardCreation.arguments(shard, archive.manifest().application(), true, nodes, replicas);
-        DescriptorJson.putConsensus(arguments.put("preloaded", true), consensus);
+    public ShardRecord reserve(ShardId shard, List<NodeId> nodes, int replicas, Consensus consensus) {
+        ShardOps.Create arguments = new ShardOps.Create(
+                shard, archive.manifest().application(), true, Optional.of(replicas), nodes, true, consensus, false);
         return new ShardCreation(calls, line -> {}).reserve(arguments, calls.deadline());
     }
 
@@ -102,8 +101,7 @@ public final class ShardRestore {
      *
      * @throws IOException if the archive cannot be read, a member does not take it, or members have come to different states
      */
-    public void load(JsonNode reserved) throws IOException {
-        ShardRecord record = ShardRecord.read((ObjectNode) reserved);
+    public void load(ShardRecord record) throws IOException {
         if (!record.awaitsState()) {
             return;
         }
@@ -112,9 +110,8 @@ public final class ShardRestore {
             throw new IOException("the members have come to different states, since the archive changed in between "
                     + fingerprints + ": remove the shard, and restore anew");
         }
-        ObjectNode chosen = DescriptorJson.write(record.descriptor())
-                .put(ShardRecord.FIRST_STATE, fingerprints.values().iterator().next());
-        calls.onLeader(MetadataShard.ID, "shards.choose", chosen, calls.deadline());
+        String chosen = fingerprints.values().iterator().next();
+        calls.onMetadata(ShardOps.CHOOSE, new ShardOps.Choose(record.descriptor(), chosen));
     }
 
     /** Fingerprints by node; the first failure ends all. */
@@ -156,50 +153,46 @@ public final class ShardRestore {
     }
 
     private String load(ShardDescriptor shard, Peer member, Progress heard) throws IOException {
-        ObjectNode arguments = DescriptorJson.write(shard)
-                .put("peer", member.id().toString())
-                .put("attempt", UUID.randomUUID().toString())
-                .put("manifest", archive.manifest().identity())
-                .put("lsn", until.lsn().value())
-                .put("millis", until.millis());
-        place.ifPresent(where -> arguments.put("place", where));
+        String attempt = UUID.randomUUID().toString();
+        String manifest = archive.manifest().identity();
+        ShardOps.Preload arguments = new ShardOps.Preload(
+                shard, Optional.of(member.id()), attempt, manifest, until.lsn(), until.millis(), place);
         try {
-            ask(member, "preload.begin", arguments);
+            ask(member, ShardOps.PRELOAD, arguments);
             if (!readsItself(member, arguments, heard)) {
                 new ArchiveRestore(archive.another(), admin.tls(), admin.token(), heard)
                         .send(shard.shard(), List.of(member.address()), until);
             }
             long deadline = calls.deadline();
-            JsonNode sealed = calls.eventually(
+            ShardOps.Sealed sealed = calls.eventually(
                     deadline,
                     "the restored state on node " + member.id().node(),
-                    () -> calls.callLong(member, "preload.seal", arguments, deadline));
-            return DescriptorJson.text(sealed, ShardRecord.FIRST_STATE);
+                    () -> calls.callLong(member, ShardOps.SEAL_PRELOAD, arguments, deadline));
+            return sealed.firstState();
         } catch (IOException | AdminException e) {
             throw new IOException("node " + member.id().node() + ": " + e.getMessage(), e);
         }
     }
 
     /** Waits until it has; false if it gives up, or gets no further for as long as a call may take, as on a file system that hangs. */
-    private boolean readsItself(Peer member, ObjectNode arguments, Progress heard) {
+    private boolean readsItself(Peer member, ShardOps.Preload arguments, Progress heard) {
         long deadline = calls.deadline();
         long bytes = 0;
         while (!ClusterCalls.remaining(deadline).isZero()) {
-            JsonNode now = ask(member, "preload.look", arguments);
-            String stage = now.path("stage").asText();
-            if (!stage.equals(Stage.READING.name())) {
-                return stage.equals(Stage.DONE.name());
+            ShardOps.Loaded now = ask(member, ShardOps.POLL_PRELOAD, arguments);
+            if (now.stage() != Stage.READING) {
+                return now.stage() == Stage.DONE;
             }
-            if (now.path("bytes").asLong() > bytes) {
-                bytes = now.path("bytes").asLong();
+            if (now.bytes().orElse(0L) > bytes) {
+                bytes = now.bytes().orElse(0L);
                 deadline = calls.deadline();
-                heard.taken(now.path("applied").asLong(), bytes);
+                heard.taken(now.applied().orElse(0L), bytes);
             }
         }
         return false;
     }
 
-    private JsonNode ask(Peer member, String operation, ObjectNode arguments) {
+    private <R> R ask(Peer member, AdminOperation<ShardOps.Preload, R> operation, ShardOps.Preload arguments) {
         long deadline = calls.deadline();
         return calls.eventually(
                 deadline,
@@ -214,21 +207,21 @@ public final class ShardRestore {
      * @throws IOException if it has more than was asked for
      * @throws AdminException {@link #COMPLETE} if it takes writes already
      */
-    public Restored open(JsonNode reserved) throws IOException {
-        ShardDescriptor shard = ShardRecord.read((ObjectNode) reserved).descriptor();
+    public Restored open(ShardRecord reserved) throws IOException {
+        ShardDescriptor shard = reserved.descriptor();
         long deadline = calls.deadline() + NANOS_PER_BYTE * archivedBytes();
-        JsonNode leader = calls.eventually(deadline, "leader of shard " + shard.shard(), () -> calls.findLeader(shard));
-        if (leader.path("life").asInt() > 0 && !leader.path("standby").asBoolean()) {
+        ReplicaStatus leader =
+                calls.eventually(deadline, "leader of shard " + shard.shard(), () -> calls.locateLeader(shard));
+        if (leader.life().orElse(0) > 0 && !leader.isStandby()) {
             throw new AdminException(
                     COMPLETE,
                     "shard " + shard.shard() + " is complete and takes writes: there is nothing to go on with");
         }
-        List<String> addresses =
-                ClusterCalls.members(leader).stream().map(Peer::address).toList();
+        List<String> addresses = leader.peers().stream().map(Peer::address).toList();
         Lsn last =
                 new ArchiveRestore(archive, admin.tls(), admin.token(), progress).send(shard.shard(), addresses, until);
         return new Restored(
-                last, new Lsn(admin.promoteRestored(shard.shard()).path("lsn").asLong()));
+                last, new Lsn(admin.typed().promoteRestored(shard.shard()).lsn()));
     }
 
     private long archivedBytes() {

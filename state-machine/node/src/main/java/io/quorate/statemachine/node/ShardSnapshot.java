@@ -1,15 +1,16 @@
 package io.quorate.statemachine.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.cluster.rpc.ObjectJson;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,7 @@ public final class ShardSnapshot extends InputStream {
     private final ClusterCalls calls;
     private final ShardId shard;
     private final String address;
-    private final ObjectNode id;
+    private final LogOps.Snapshot id;
     private ByteBuffer page = ByteBuffer.allocate(0);
     /** Comes with the last page. */
     private Optional<Lsn> lsn = Optional.empty();
@@ -34,14 +35,13 @@ public final class ShardSnapshot extends InputStream {
         this.calls = admin.calls();
         this.shard = shard;
         long deadline = calls.deadline();
-        ObjectNode arguments = ClusterCalls.none().put("shard", shard.value());
-        JsonNode begun = calls.eventually(deadline, "a snapshot of shard " + shard, () -> {
-            String leader = calls.findLeader(shard, List.of()).path("address").asText();
-            JsonNode answer = calls.call(leader, "snapshot.begin", arguments, ClusterCalls.remaining(deadline));
-            return ((ObjectNode) answer).put("address", leader);
+        Map.Entry<String, LogOps.Snapshot> begun = calls.eventually(deadline, "a snapshot of shard " + shard, () -> {
+            String leader = calls.locateLeader(shard, List.of()).address();
+            Duration timeout = ClusterCalls.remaining(deadline);
+            return Map.entry(leader, calls.call(leader, LogOps.BEGIN_SNAPSHOT, new LogOps.Of(shard), timeout));
         });
-        this.address = begun.path("address").asText();
-        this.id = ClusterCalls.none().put("id", begun.path("id").asLong());
+        this.address = begun.getKey();
+        this.id = begun.getValue();
     }
 
     /** The last entry that is applied in it; known once all was read. */
@@ -69,11 +69,9 @@ public final class ShardSnapshot extends InputStream {
         long deadline = calls.deadline();
         try {
             while (!page.hasRemaining() && lsn.isEmpty()) {
-                JsonNode next = calls.call(address, "snapshot.read", id, ClusterCalls.remaining(deadline));
-                page = ObjectJson.bytes(next.path("bytes")).buffer();
-                if (next.has("lsn")) {
-                    lsn = Optional.of(new Lsn(next.path("lsn").asLong()));
-                }
+                LogOps.Page next = calls.call(address, LogOps.READ_SNAPSHOT, id, ClusterCalls.remaining(deadline));
+                page = next.bytes().orElse(Bytes.EMPTY).buffer();
+                lsn = next.lsn();
             }
         } catch (AdminException e) {
             throw new AdminException(
@@ -89,7 +87,7 @@ public final class ShardSnapshot extends InputStream {
     public void close() {
         try {
             if (lsn.isEmpty()) {
-                calls.call(address, "snapshot.end", id, ClusterCalls.STEP);
+                calls.call(address, LogOps.END_SNAPSHOT, id, ClusterCalls.STEP);
             }
         } catch (AdminException e) {
             log.debug("[{}] its leader is left to end the snapshot by itself", shard, e);

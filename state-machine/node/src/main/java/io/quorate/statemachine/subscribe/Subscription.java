@@ -1,6 +1,6 @@
 package io.quorate.statemachine.subscribe;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -91,7 +91,7 @@ public final class Subscription {
             throw new IllegalStateException("the subscriber has entries up to " + had + ", and slot " + slot
                     + " has let those up to " + confirmed + " go: begin anew with a copy of the state");
         }
-        long end = publisher.leader(shard).path("appliedLsn").asLong();
+        long end = publisher.typed().leader(shard).appliedLsn();
         if (had > end) {
             throw new IllegalStateException("the subscriber has entries up to " + had + ", and shard " + shard
                     + " ends with " + end + ": it is another one of that name");
@@ -101,13 +101,12 @@ public final class Subscription {
     }
 
     private long confirmed() {
-        for (JsonNode found : publisher.slots(shard).path("slots")) {
-            if (found.path("name").asText().equals(slot)) {
-                if (!found.path("condition").asText().equals("active")) {
-                    throw new IllegalStateException(
-                            "slot " + slot + " is " + found.path("condition").asText());
+        for (SlotInfo found : publisher.typed().slots(shard)) {
+            if (found.name().equals(slot)) {
+                if (!found.isActive()) {
+                    throw new IllegalStateException("slot " + slot + " is " + found.condition());
                 }
-                return found.path("confirmed").asLong();
+                return found.confirmed();
             }
         }
         throw new IllegalStateException("shard " + shard + " has no slot " + slot);
@@ -144,7 +143,7 @@ public final class Subscription {
         if (Math.min(upTo, news) > confirmed || upTo - confirmed >= MOST_PASSED) {
             SlotCommand command = new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(upTo), 0);
             SameShard.require(publisher, descriptor);
-            publisher.changeSlot(shard, command);
+            publisher.typed().changeSlot(shard, command);
             confirmed = upTo;
             confirmedNanos = System.nanoTime();
         }

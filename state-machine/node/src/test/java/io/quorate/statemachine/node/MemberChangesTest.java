@@ -7,7 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -24,6 +27,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -120,31 +124,49 @@ class MemberChangesTest {
     private synchronized ObjectNode answer(String node, String operation, String arguments) {
         return switch (operation) {
             case "status" -> status(node);
-            case "leader.transfer" -> transfers.remove().get();
+            case "leader.transfer" ->
+                transfers.remove().get().put("leader", idOf(leader).toString());
             case "peer.remove" -> {
                 if (arguments.contains(new Incarnation(1).toString())) { // else it names nobody
                     removals.add(node);
                 }
                 Optional.ofNullable(outcomes.poll()).ifPresent(Runnable::run);
                 peers.removeIf(peer -> arguments.contains("\"peer\":\"" + peer.id() + "\""));
-                yield DescriptorJson.object();
+                yield DescriptorJson.object().put("removed", idOf(node).toString());
             }
             case "shard.close" -> {
                 deletions.add(node);
-                yield DescriptorJson.object();
+                yield DescriptorJson.object().put("removed", SHARD.value());
             }
             case "peer.put" -> {
                 admissions.add("n3 at " + status("n3").at("/shards/0/appliedIndex"));
                 Optional.ofNullable(outcomes.poll()).ifPresent(Runnable::run);
                 peers.set(2, peers.get(2).withRole(Role.VOTER));
-                yield DescriptorJson.object();
+                yield DescriptorJson.write(peers.get(2));
             }
+            case "hello", "cluster.join" ->
+                status(node).set("featureLevels", AdminJson.write(VersionSupport.FEATURE_LEVELS));
+            case "nodes.register" -> NodeRecord.of(idOf(node), "127.0.0.1:1").write();
+            case "shards.members" ->
+                new ShardRecord(
+                                new ShardDescriptor(CLUSTER, SHARD, Generation.FIRST, "kv", peers),
+                                ShardRecord.State.ACTIVE,
+                                Set.of())
+                        .write();
             default -> answers.getOrDefault(operation, DescriptorJson.object());
         };
     }
 
+    private static PeerId idOf(String node) {
+        return new PeerId(new NodeId(node), new Incarnation(1));
+    }
+
     private ObjectNode status(String node) {
-        ObjectNode status = DescriptorJson.object().put("cluster", CLUSTER.toString());
+        ObjectNode status = DescriptorJson.object()
+                .put("cluster", CLUSTER.toString())
+                .put("node", node)
+                .put("peer", idOf(node).toString())
+                .put("address", "127.0.0.1:1");
         peers.stream()
                 .filter(peer -> peer.id().node().value().equals(node))
                 .forEach(peer -> status.put("address", peer.address()));
@@ -160,7 +182,8 @@ class MemberChangesTest {
                 .put("shard", descriptor.shard().value())
                 .put("self", new PeerId(new NodeId(node), new Incarnation(1)).toString())
                 .put("leads", node.equals(leader))
-                .put("leader", leader)
+                .put("leader", idOf(leader).toString())
+                .put("generation", 1)
                 .put("appliedLsn", COMMITTED)
                 .put("appliedIndex", COMMITTED)
                 .put("committedIndex", COMMITTED);
@@ -310,7 +333,9 @@ class MemberChangesTest {
         Set<String> all = peers.stream().map(peer -> peer.id().toString()).collect(Collectors.toSet());
         Set<String> lost = Set.of(peers.get(1).id().toString());
         ObjectNode decided = new SkipRecord(shard, new Lsn(7), 1, SkipRecord.State.DECIDED, 42, all, lost).write();
-        answers.put("skips.look", DescriptorJson.object().put("underWay", true));
+        answers.put(
+                "skips.look",
+                DescriptorJson.object().put("underWay", true).set("descriptor", DescriptorJson.write(shard)));
         answers.put("skips.propose", decided);
         ObjectNode list = DescriptorJson.object();
         list.putArray("skips").add(decided);
@@ -383,11 +408,6 @@ class MemberChangesTest {
         AtomicInteger looks = new AtomicInteger();
         troubles.put(
                 "n3", replica -> replica.put("appliedIndex", Math.min(COMMITTED, 25_000L * looks.getAndIncrement())));
-        ObjectNode hello = DescriptorJson.object()
-                .put("peer", peers.get(2).id().toString())
-                .put("address", peers.get(2).address());
-        answers.put("cluster.join", hello);
-        answers.put("hello", hello);
 
         new MemberChanges(calls, PATIENCE, line -> {}).add(SHARD, peers.get(2).address(), Role.VOTER);
 

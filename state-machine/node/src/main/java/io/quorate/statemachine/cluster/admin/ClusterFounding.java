@@ -1,11 +1,13 @@
 package io.quorate.statemachine.cluster.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
@@ -15,7 +17,6 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.VersionSupport;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -56,24 +56,19 @@ public final class ClusterFounding {
     public ClusterId found(int voters) {
         long deadline = calls.deadline();
         List<String> first = seeds.subList(0, Math.min(voters, seeds.size()));
-        Map<String, JsonNode> nodes = new TreeMap<>();
-        AtomicReference<Optional<ExistingCluster>> existing = new AtomicReference<>();
-        calls.eventually(deadline, "the nodes at " + seeds, () -> {
-            existing.set(survey(first, nodes));
-            return ClusterCalls.none();
-        });
-        return existing.get()
+        Map<String, NodeStatus> nodes = new TreeMap<>();
+        return calls.eventually(deadline, "the nodes at " + seeds, () -> survey(first, nodes))
                 .map(cluster -> complete(cluster, nodes, deadline))
                 .orElseGet(() -> bootstrap(voters, nodes, deadline));
     }
 
     /** Fills in the statuses by seed. Returns the cluster if it exists as asked; otherwise fails unless every seed answers. */
-    private Optional<ExistingCluster> survey(List<String> first, Map<String, JsonNode> nodes) {
+    private Optional<ExistingCluster> survey(List<String> first, Map<String, NodeStatus> nodes) {
         nodes.clear();
         Map<String, AdminException> silent = new LinkedHashMap<>();
         for (String seed : seeds) {
             try {
-                nodes.put(seed, calls.call(seed, "status", ClusterCalls.none(), ClusterCalls.STEP));
+                nodes.put(seed, calls.call(seed, StatusRequest.STATUS, StatusRequest.ALL, ClusterCalls.STEP));
             } catch (AdminException e) {
                 if (!Attempts.isSilence(e)) {
                     throw e;
@@ -99,12 +94,12 @@ public final class ClusterFounding {
     }
 
     /** Returns whether to wait for a metadata leader. A bootstrap that was interrupted may get none until it is continued. */
-    private static boolean mayExist(List<String> first, Map<String, JsonNode> nodes) {
+    private static boolean mayExist(List<String> first, Map<String, NodeStatus> nodes) {
         Set<String> clusters = membersByCluster(nodes).keySet();
-        List<JsonNode> answering =
+        List<NodeStatus> answering =
                 first.stream().filter(nodes::containsKey).map(nodes::get).toList();
         if (clusters.isEmpty()
-                || !answering.stream().allMatch(node -> node.path("cluster").isTextual())) {
+                || !answering.stream().allMatch(node -> node.cluster().isPresent())) {
             return false;
         }
         List<Peer> peers = answering.stream().map(ClusterFounding::peerOf).toList();
@@ -113,32 +108,32 @@ public final class ClusterFounding {
                 || !clusters.contains(idOf(peers).toString()) && hostsMetadata(nodes);
     }
 
-    private static boolean hostsMetadata(Map<String, JsonNode> nodes) {
+    private static boolean hostsMetadata(Map<String, NodeStatus> nodes) {
         return nodes.values().stream()
-                .anyMatch(node -> node.path("shards").findValuesAsText("shard").contains(MetadataShard.ID.value()));
+                .anyMatch(node -> node.replica(MetadataShard.ID).isPresent());
     }
 
     /** Adds the seeds that the cluster does not have yet. */
-    private ClusterId complete(ExistingCluster cluster, Map<String, JsonNode> nodes, long deadline) {
+    private ClusterId complete(ExistingCluster cluster, Map<String, NodeStatus> nodes, long deadline) {
         progress.accept("the cluster exists already");
         nodes.forEach((seed, node) -> {
             if (!cluster.has(peerOf(node).id())) {
                 join(seed, cluster.id(), deadline);
-                calls.register(peerOf(node), node, calls.afterProgress(deadline));
+                calls.register(peerOf(node), node.featureLevels().orElseThrow(), calls.afterProgress(deadline));
             }
         });
         return cluster.id();
     }
 
     private void join(String seed, ClusterId cluster, long deadline) {
-        ObjectNode join = ClusterCalls.none().put("cluster", cluster.toString());
+
         calls.eventually(
                 calls.afterProgress(deadline),
                 "node at " + seed,
-                () -> calls.call(seed, "cluster.join", join, ClusterCalls.STEP));
+                () -> calls.call(seed, NodeOps.JOIN, new NodeOps.Join(cluster), ClusterCalls.STEP));
     }
 
-    private ClusterId bootstrap(int voters, Map<String, JsonNode> nodes, long deadline) {
+    private ClusterId bootstrap(int voters, Map<String, NodeStatus> nodes, long deadline) {
         List<Peer> peers = seeds.stream().map(seed -> peerOf(nodes.get(seed))).toList();
         List<Peer> founders = peers.subList(0, Math.min(voters, peers.size()));
         ClusterId cluster = idOf(founders);
@@ -148,10 +143,11 @@ public final class ClusterFounding {
         ShardDescriptor metadata =
                 new ShardDescriptor(cluster, MetadataShard.ID, Generation.FIRST, MetadataShard.APPLICATION, founders);
         open(metadata, !isAtWork(nodes, founders), deadline);
-        calls.onLeader(MetadataShard.ID, "cluster.seed", DescriptorJson.write(metadata), calls.afterProgress(deadline));
+        calls.onLeader(MetadataShard.ID, ShardOps.SEED, metadata, calls.afterProgress(deadline));
         raiseIfNew(nodes.values(), calls.afterProgress(deadline));
         for (int i = 0; i < peers.size(); i++) {
-            calls.register(peers.get(i), nodes.get(seeds.get(i)), calls.afterProgress(deadline));
+            calls.register(
+                    peers.get(i), nodes.get(seeds.get(i)).featureLevels().orElseThrow(), calls.afterProgress(deadline));
         }
         return cluster;
     }
@@ -160,15 +156,12 @@ public final class ClusterFounding {
      * Starts a new cluster at the newest feature level that all its nodes have. A cluster with a registered node is not new: its
      * operator decides when to raise it, because there is no way back.
      */
-    private void raiseIfNew(Collection<JsonNode> nodes, long deadline) {
+    private void raiseIfNew(Collection<NodeStatus> nodes, long deadline) {
         int level = nodes.stream()
-                .mapToInt(node -> node.path("featureLevels").path("newest").asInt())
+                .mapToInt(node -> node.featureLevels().orElseThrow().newest())
                 .min()
                 .orElse(0);
-        if (level < VersionSupport.ENGINES
-                || !calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), deadline)
-                        .path("nodes")
-                        .isEmpty()) {
+        if (level < VersionSupport.ENGINES || !calls.nodes(deadline).isEmpty()) {
             return;
         }
         VersionRaise versions = new VersionRaise(calls);
@@ -176,10 +169,9 @@ public final class ClusterFounding {
                 deadline,
                 "the members of the metadata shard",
                 () -> versions.survey(MetadataShard.ID),
-                survey -> survey.path("silent").isEmpty());
-        ObjectNode raise = ClusterCalls.none().put("shard", MetadataShard.ID.value());
-        calls.onLeader(
-                MetadataShard.ID, "versions.raise", raise.put("featureLevel", level), calls.afterProgress(deadline));
+                survey -> survey.silent().isEmpty());
+        LogOps.Raise raise = new LogOps.Raise(MetadataShard.ID, Optional.of(level), Optional.empty(), Optional.empty());
+        calls.onLeader(MetadataShard.ID, LogOps.RAISE, raise, calls.afterProgress(deadline));
     }
 
     private void open(ShardDescriptor metadata, boolean found, long deadline) {
@@ -189,19 +181,18 @@ public final class ClusterFounding {
                     calls.afterProgress(deadline),
                     "metadata shard on " + peer.address(),
                     () -> calls.call(
-                            peer.address(), "shard.open", DescriptorJson.opening(metadata, found), ClusterCalls.STEP));
+                            peer.address(), ShardOps.OPEN, ShardOps.Open.of(metadata, found), ClusterCalls.STEP));
         }
     }
 
-    private static Peer peerOf(JsonNode node) {
-        return new Peer(
-                PeerId.parse(node.path("peer").asText()), node.path("address").asText(), Role.VOTER);
+    private static Peer peerOf(NodeStatus node) {
+        return new Peer(node.peer(), node.address(), Role.VOTER);
     }
 
-    private static void checkNames(Map<String, JsonNode> nodes) {
+    private static void checkNames(Map<String, NodeStatus> nodes) {
         Map<String, String> names = new TreeMap<>();
         nodes.forEach((seed, node) -> {
-            String other = names.put(node.path("node").asText(), seed);
+            String other = names.put(node.node().value(), seed);
             if (other != null) {
                 throw new AdminException(
                         "DUPLICATE_NODE",
@@ -211,13 +202,13 @@ public final class ClusterFounding {
         });
     }
 
-    private static Map<String, Set<String>> membersByCluster(Map<String, JsonNode> nodes) {
+    private static Map<String, Set<String>> membersByCluster(Map<String, NodeStatus> nodes) {
         Map<String, Set<String>> members = new TreeMap<>();
         nodes.values().forEach(node -> {
-            String cluster = node.path("cluster").textValue();
+            String cluster = node.cluster().map(ClusterId::toString).orElse(null);
             if (cluster != null) {
                 members.computeIfAbsent(cluster, unseen -> new TreeSet<>())
-                        .add(node.path("peer").asText());
+                        .add(node.peer().toString());
             }
         });
         if (members.size() > 1) {
@@ -227,7 +218,7 @@ public final class ClusterFounding {
     }
 
     /** @throws AdminException if a node is part of another cluster than the one that is to be founded; nothing was changed then */
-    private static void checkClusters(Map<String, JsonNode> nodes, ClusterId wanted, List<Peer> founders) {
+    private static void checkClusters(Map<String, NodeStatus> nodes, ClusterId wanted, List<Peer> founders) {
         Map<String, Set<String>> members = membersByCluster(nodes);
         if (!members.isEmpty() && !members.containsKey(wanted.toString())) {
             List<PeerId> ids = founders.stream().map(Peer::id).toList();
@@ -245,23 +236,13 @@ public final class ClusterFounding {
      * True if a majority has founded the metadata shard already: then its members may be others by now, and whoever comes late joins. As
      * {@link io.quorate.statemachine.cluster.controller.ShardReconciler} does it.
      */
-    private static boolean isAtWork(Map<String, JsonNode> nodes, List<Peer> founders) {
+    private static boolean isAtWork(Map<String, NodeStatus> nodes, List<Peer> founders) {
         Set<PeerId> first = founders.stream().map(Peer::id).collect(Collectors.toSet());
-        for (JsonNode node : nodes.values()) {
-            for (JsonNode shard : node.path("shards")) {
-                Set<PeerId> now = new TreeSet<>(ids(shard));
-                if (shard.path("shard").asText().equals(MetadataShard.ID.value())
-                        && (shard.path("leads").asBoolean() || !now.isEmpty() && !now.equals(first))) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private static List<PeerId> ids(JsonNode shard) {
-        List<PeerId> ids = new ArrayList<>();
-        ClusterCalls.members(shard).forEach(peer -> ids.add(peer.id()));
-        return ids;
+        return nodes.values().stream()
+                .flatMap(node -> node.replica(MetadataShard.ID).stream())
+                .anyMatch(replica -> {
+                    Set<PeerId> now = replica.peers().stream().map(Peer::id).collect(Collectors.toSet());
+                    return replica.leads() || !now.isEmpty() && !now.equals(first);
+                });
     }
 }

@@ -1,6 +1,10 @@
 package io.quorate.statemachine.cluster.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
@@ -9,15 +13,16 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Asks the members of a shard one after the other, as its leader knows them. Blocking. */
 public record EachReplica(ClusterCalls calls, ShardId shard, Duration patience) {
-    /** Answers by node; {@code {error}} for one that fails. */
-    public Map<String, JsonNode> ask(String operation, Predicate<Role> asked) {
-        Map<String, JsonNode> answers = new TreeMap<>();
-        for (Peer peer : ClusterCalls.members(calls.leaderOrMaster(shard, calls.deadline()))) {
+    /** Returns the results by node. */
+    public <R> Map<String, ReplicaResult<R>> ask(AdminOperation<LogOps.Of, R> operation, Predicate<Role> asked) {
+        Map<String, ReplicaResult<R>> answers = new TreeMap<>();
+        for (Peer peer : calls.awaitLeaderOrMaster(shard, calls.deadline()).peers()) {
             if (asked.test(peer.role())) {
                 answers.put(peer.id().node().value(), ask(operation, peer));
             }
@@ -25,16 +30,21 @@ public record EachReplica(ClusterCalls calls, ShardId shard, Duration patience) 
         return answers;
     }
 
-    private JsonNode ask(String operation, Peer peer) {
+    private <R> ReplicaResult<R> ask(AdminOperation<LogOps.Of, R> operation, Peer peer) {
         try {
-            return calls.callLong(
-                    peer,
-                    operation,
-                    ClusterCalls.none().put("shard", shard.value()),
-                    System.nanoTime() + patience.toNanos());
+            R reply = calls.callLong(peer, operation, new LogOps.Of(shard), System.nanoTime() + patience.toNanos());
+            return new ReplicaResult<>(Optional.of(reply), Optional.empty());
         } catch (AdminException e) {
             Attempts.rethrowIfDenied(e);
-            return ClusterCalls.none().put("error", e.getMessage());
+            return new ReplicaResult<>(Optional.empty(), Optional.of(e.getMessage()));
         }
+    }
+
+    /** Returns each reply's JSON, or {@code {error}} in its place. */
+    public static <R> Map<String, JsonNode> json(Map<String, ReplicaResult<R>> results) {
+        Map<String, JsonNode> json = new TreeMap<>();
+        results.forEach(
+                (node, it) -> json.put(node, AdminJson.asReceived(it.reply().isPresent() ? it.reply() : it)));
+        return json;
     }
 }

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.cluster.admin;
 
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
@@ -57,7 +57,7 @@ public final class EngineChecks {
             return;
         }
         try {
-            calls.call(address, AdminProtocol.ENGINE_CHECK, DescriptorJson.write(shard), ClusterCalls.STEP);
+            calls.call(address, ShardOps.CHECK_ENGINE, shard, ClusterCalls.STEP);
         } catch (AdminException e) {
             if (e.error().equals(UNKNOWN_OPERATION)) {
                 throw tooOld("the node at " + address, shard, e);
@@ -72,11 +72,7 @@ public final class EngineChecks {
         }
         String node = "node " + member.id().node();
         try {
-            calls.eventually(
-                    deadline,
-                    node,
-                    () -> calls.call(
-                            member, AdminProtocol.ENGINE_CHECK, DescriptorJson.write(shard), ClusterCalls.STEP));
+            calls.eventually(deadline, node, () -> calls.call(member, ShardOps.CHECK_ENGINE, shard, ClusterCalls.STEP));
         } catch (AdminException e) {
             if (e.error().equals(UNKNOWN_OPERATION)) {
                 throw tooOld(node, shard, e);
@@ -92,7 +88,7 @@ public final class EngineChecks {
             return;
         }
         try {
-            calls.call(member, AdminProtocol.ENGINE_CHECK, DescriptorJson.write(shard), APPLICATION_TIMEOUT);
+            calls.call(member, ShardOps.CHECK_ENGINE, shard, APPLICATION_TIMEOUT);
         } catch (AdminException e) {
             if (e.error().equals("REFUSED")) {
                 throw new AdminException(

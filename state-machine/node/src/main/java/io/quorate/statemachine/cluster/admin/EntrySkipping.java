@@ -1,10 +1,12 @@
 package io.quorate.statemachine.cluster.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -24,6 +26,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -66,52 +69,46 @@ public final class EntrySkipping {
      * @param givenUp nodes that need not promise anything if they do not answer
      * @param removal takes a node out of a shard
      */
-    public JsonNode skip(
+    public SkipRecord skip(
             ShardId shard, Lsn lsn, Set<NodeId> givenUp, BiConsumer<ShardId, NodeId> removal, long deadline) {
-        ObjectNode arguments = ClusterCalls.none().put("shard", shard.value()).put("lsn", lsn.value());
-        JsonNode look = calls.onLeader(MetadataShard.ID, "skips.look", arguments, deadline);
-        if (DescriptorJson.readConsensus(look.path("descriptor")).isMultiMaster()) {
+        SkipOps.Entry arguments = new SkipOps.Entry(shard.value(), lsn);
+        SkipOps.Pending look = calls.onLeader(MetadataShard.ID, SkipOps.LOOK, arguments, deadline);
+        if (look.descriptor().consensus().isMultiMaster()) {
             throw AdminProtocol.needsLeader(shard);
         }
-        if (!look.path("underWay").asBoolean()) {
-            checkParked(DescriptorJson.readDescriptor(look.path("descriptor")), lsn);
+        if (!look.underWay()) {
+            checkParked(look.descriptor(), lsn);
         }
-        SkipRecord record = SkipRecord.read(calls.onLeader(MetadataShard.ID, "skips.propose", arguments, deadline));
+        SkipRecord record = calls.onLeader(MetadataShard.ID, SkipOps.PROPOSE, arguments, deadline);
         if (record.state() == SkipRecord.State.PROPOSED) {
             record = conclude(record, givenUp, deadline);
         }
         takeOutLost(record, removal, deadline);
         awaitSettled(record, deadline);
         checkpointBehind(record, deadline);
-        return record.write();
+        return record;
     }
 
     private List<SkipRecord> list(ShardId shard, Generation generation, long deadline) {
-        ObjectNode arguments = ClusterCalls.none().put("shard", shard.value()).put("generation", generation.value());
-        List<SkipRecord> skips = new ArrayList<>();
-        calls.onLeader(MetadataShard.ID, "skips.list", arguments, deadline)
-                .path("skips")
-                .forEach(skip -> skips.add(SkipRecord.read(skip)));
-        return skips;
+        return calls.onLeader(MetadataShard.ID, SkipOps.LIST, new SkipOps.Find(shard, generation), deadline)
+                .skips();
     }
 
     /** A question holds the entry on all members: it is not asked for one at which nobody is parked, such as a mistyped one. */
     private void checkParked(ShardDescriptor shard, Lsn lsn) {
         List<String> others = new ArrayList<>();
         for (Peer peer : shard.peers()) {
-            ObjectNode arguments =
-                    ClusterCalls.none().put("group", shard.groupId().toString());
+
             try {
-                JsonNode parked = calls.call(peer, "entry.look", arguments, STEP);
+                SkipOps.Halt parked = calls.call(peer, SkipOps.HALTED, new SkipOps.Group(shard.groupId()), STEP);
                 if (isParkedByApplication(parked, lsn)) {
                     return;
                 }
                 others.add(peer.id().node()
-                        + (parked.has("parkedLsn")
-                                ? " is parked at entry "
-                                        + parked.path("parkedLsn").asLong() + ": "
-                                        + parked.path("cause").asText()
-                                : " is not parked by its application"));
+                        + parked.parkedLsn()
+                                .map(at -> " is parked at entry " + at + ": "
+                                        + parked.cause().orElse(""))
+                                .orElse(" is not parked by its application"));
             } catch (AdminException e) {
                 others.add(e.getMessage());
             }
@@ -119,9 +116,8 @@ public final class EntrySkipping {
         throw new AdminException("REFUSED", nobodyParked(shard.shard(), lsn) + ": " + String.join("; ", others));
     }
 
-    private static boolean isParkedByApplication(JsonNode parked, Lsn lsn) {
-        return parked.path("parkedLsn").asLong() == lsn.value()
-                && !parked.path("held").asBoolean();
+    private static boolean isParkedByApplication(SkipOps.Halt parked, Lsn lsn) {
+        return parked.parkedLsn().equals(Optional.of(lsn)) && !parked.held().orElse(false);
     }
 
     private static String nobodyParked(ShardId shard, Lsn lsn) {
@@ -134,7 +130,7 @@ public final class EntrySkipping {
         /** Roles by the word of those that answered. */
         private final Map<PeerId, Peer> configured = new LinkedHashMap<>();
 
-        private final Map<String, JsonNode> parked = new TreeMap<>();
+        private final Map<String, SkipOps.Halt> parked = new TreeMap<>();
         private final List<String> refusals = new ArrayList<>();
         private final Set<PeerId> lost = new TreeSet<>();
         private final Set<NodeId> silent = new TreeSet<>();
@@ -166,15 +162,11 @@ public final class EntrySkipping {
         checkOneEntry(record, answers.parked, answers.refusals);
         Set<String> lost = answers.lost.stream().map(PeerId::toString).collect(Collectors.toSet());
         boolean decided = answers.refusals.isEmpty();
-        ObjectNode arguments = ClusterCalls.none();
-        arguments.set(
-                "record",
-                record.withPeers(answers.asked.values()).withLost(lost).write());
-        arguments.put("state", (decided ? SkipRecord.State.DECIDED : SkipRecord.State.WITHDRAWN).name());
-        answers.parked.values().stream()
-                .findFirst()
-                .ifPresent(first -> arguments.set("checksum", first.path("checksum")));
-        SkipRecord concluded = SkipRecord.read(calls.onLeader(MetadataShard.ID, "skips.conclude", arguments, deadline));
+        SkipOps.Conclude arguments = new SkipOps.Conclude(
+                record.withPeers(answers.asked.values()).withLost(lost),
+                decided ? SkipRecord.State.DECIDED : SkipRecord.State.WITHDRAWN,
+                answers.parked.values().stream().findFirst().flatMap(SkipOps.Halt::checksum));
+        SkipRecord concluded = calls.onLeader(MetadataShard.ID, SkipOps.CONCLUDE, arguments, deadline);
         if (concluded.state() == SkipRecord.State.WITHDRAWN) {
             throw withdrawn(concluded, answers);
         }
@@ -190,12 +182,12 @@ public final class EntrySkipping {
                 continue;
             }
             try {
-                JsonNode held = hold(record, peer, deadline);
-                if (isParkedByApplication(held, record.lsn())) {
-                    answers.parked.put(peer.id().toString(), held);
+                SkipOps.Held held = hold(record, peer, deadline);
+                if (isParkedByApplication(held.halt(), record.lsn())) {
+                    answers.parked.put(peer.id().toString(), held.halt());
                 }
                 // also who was let in by a change of members that was broken off, and that the metadata does not know
-                for (Peer member : ClusterCalls.members(held)) {
+                for (Peer member : held.peers()) {
                     answers.configured.put(member.id(), member);
                     toAsk.add(member);
                 }
@@ -221,13 +213,13 @@ public final class EntrySkipping {
         ShardId shard = record.shard().shard();
         for (Peer lost : record.lostPeers()) {
             calls.eventually(deadline, lost.id() + " to be taken out of " + shard, () -> {
-                boolean member = ClusterCalls.members(calls.leader(shard, deadline)).stream()
+                boolean member = calls.awaitLeader(shard, deadline).peers().stream()
                         .anyMatch(peer -> peer.id().equals(lost.id()));
                 if (member) { // not a later life of its disk that was added since
                     takeOut(record, lost.id(), removal);
                     progress.accept(lost.id() + " is no member of " + shard + " any more");
                 }
-                return ClusterCalls.none();
+                return EMPTY;
             });
         }
     }
@@ -248,11 +240,11 @@ public final class EntrySkipping {
         }
     }
 
-    private JsonNode hold(SkipRecord record, Peer peer, long deadline) {
-        JsonNode held = calls.eventually(
+    private SkipOps.Held hold(SkipRecord record, Peer peer, long deadline) {
+        SkipOps.Held held = calls.eventually(
                 Math.min(deadline, System.nanoTime() + ASKED_FOR.toNanos()),
                 "hold of entry " + record.lsn() + " on " + peer.id().node(),
-                () -> calls.call(peer, "entry.hold", record.call(peer.id()), STEP));
+                () -> calls.call(peer, SkipOps.HOLD, SkipOps.Mark.of(record, peer.id()), STEP));
         progress.accept(peer.id().node() + " holds entry " + record.lsn());
         return held;
     }
@@ -272,17 +264,15 @@ public final class EntrySkipping {
                 "entry " + record.lsn() + " of shard " + record.shard().shard() + " was not skipped: " + why);
     }
 
-    private static void checkOneEntry(SkipRecord record, Map<String, JsonNode> parked, List<String> refusals) {
+    private static void checkOneEntry(SkipRecord record, Map<String, SkipOps.Halt> parked, List<String> refusals) {
         if (refusals.isEmpty() && parked.isEmpty()) {
             refusals.add(nobodyParked(record.shard().shard(), record.lsn())
                     + "; it was held since an earlier question: try again in a moment");
         }
-        long different = parked.values().stream()
-                .map(held -> held.path("checksum").asInt())
-                .distinct()
-                .count();
+        long different =
+                parked.values().stream().map(held -> held.checksum()).distinct().count();
         if (different > 1) {
-            refusals.add("replicas have different entries at this lsn: " + parked);
+            refusals.add("replicas have different entries at this lsn: " + AdminJson.write(parked));
         }
     }
 
@@ -295,27 +285,27 @@ public final class EntrySkipping {
                     throw new AdminException("BEHIND", "of entry " + record.lsn() + " know so far: " + now.done());
                 }
             }
-            return ClusterCalls.none();
+            return EMPTY;
         });
     }
 
     private void checkpointBehind(SkipRecord record, long deadline) {
         ShardId shard = record.shard().shard();
-        for (Peer peer : ClusterCalls.members(calls.leader(shard, deadline))) {
+        for (Peer peer : calls.awaitLeader(shard, deadline).peers()) {
             if (!peer.role().holdsData()) {
                 continue;
             }
             calls.eventually(deadline, peer.id().node() + " behind entry " + record.lsn(), () -> {
-                long applied = calls.statusOf(shard, peer)
-                        .map(status -> status.path("appliedLsn").asLong())
+                long applied = calls.replicaOn(shard, peer)
+                        .map(status -> status.appliedLsn())
                         .orElse(-1L);
                 if (applied < record.lsn().value()) {
                     throw new AdminException(
                             "BEHIND", peer.id().node() + " has applied up to lsn " + applied + " only");
                 }
-                return ClusterCalls.none();
+                return EMPTY;
             });
-            calls.call(peer, "checkpoint", ClusterCalls.none().put("shard", shard.value()), STEP);
+            calls.call(peer, LogOps.CHECKPOINT, new LogOps.Of(shard), STEP);
             progress.accept(peer.id().node() + " goes on behind entry " + record.lsn());
         }
     }
@@ -335,7 +325,7 @@ public final class EntrySkipping {
                                 + " is not decided yet; finish it first with 'quorate shards skip'");
             }
             if (record.state() == SkipRecord.State.DECIDED) {
-                calls.call(member, "entry.settle", record.call(member.id()), STEP);
+                calls.call(member, SkipOps.SETTLE, SkipOps.Mark.of(record, member.id()), STEP);
                 told.add(record.lsn());
             }
         }

@@ -1,9 +1,12 @@
 package io.quorate.statemachine.cluster.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -23,15 +26,14 @@ import java.util.Optional;
 record ExistingCluster(ClusterId id, List<Peer> nodes, List<PeerId> voters) {
     /** Asks the metadata leader once. */
     static ExistingCluster read(ClusterCalls calls) {
-        JsonNode leader = calls.findLeader(MetadataShard.ID, List.of());
+        ReplicaStatus leader = calls.locateLeader(MetadataShard.ID, List.of());
         List<Peer> nodes = new ArrayList<>();
-        for (JsonNode node : calls.call(
-                        leader.path("address").asText(), "nodes.list", ClusterCalls.none(), ClusterCalls.STEP)
-                .path("nodes")) {
-            NodeRecord known = NodeRecord.read(node);
+        for (NodeRecord known : calls.call(leader.address(), NodeOps.LIST, EMPTY, ClusterCalls.STEP)
+                .nodes()) {
+
             nodes.add(new Peer(known.peer(), known.address(), Role.VOTER));
         }
-        List<PeerId> voters = ClusterCalls.members(leader).stream()
+        List<PeerId> voters = leader.peers().stream()
                 .filter(peer -> peer.role().votes())
                 .map(Peer::id)
                 .toList();

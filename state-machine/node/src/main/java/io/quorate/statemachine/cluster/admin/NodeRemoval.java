@@ -1,21 +1,24 @@
 package io.quorate.statemachine.cluster.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.controller.NodeRegistry;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.cluster.rpc.ObjectJson;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,26 +39,24 @@ public final class NodeRemoval {
     }
 
     /** What the metadata has of the node; refused where it knows of a shard that has it as a member. */
-    public JsonNode look(NodeId node, long deadline) {
-        ObjectNode arguments = ClusterCalls.none().put("node", node.value()).put("dryRun", true);
-        return calls.onLeader(MetadataShard.ID, "nodes.remove", arguments, deadline);
+    public NodeRecord look(NodeId node, long deadline) {
+        return calls.onLeader(
+                MetadataShard.ID, NodeOps.REMOVE, new NodeOps.Remove(node, Optional.empty(), true), deadline);
     }
 
-    public JsonNode remove(NodeId node, long deadline) {
-        NodeRecord known = NodeRecord.read(look(node, deadline));
+    public NodeRecord remove(NodeId node, long deadline) {
+        NodeRecord known = look(node, deadline);
         if (!known.isRegistered()) {
             progress.accept("node " + node + " was removed already");
-            return known.write();
+            return known;
         }
         checkNoMember(node, deadline);
         boolean alive = isAliveAndEmpty(known);
         if (alive) {
             checkHoldsNoChunks(node, deadline);
         }
-        ObjectNode arguments = ClusterCalls.none()
-                .put("node", node.value())
-                .put("peer", known.peer().toString());
-        JsonNode removed = calls.onLeader(MetadataShard.ID, "nodes.remove", arguments, calls.afterProgress(deadline));
+        NodeOps.Remove arguments = new NodeOps.Remove(node, Optional.of(known.peer()), false);
+        NodeRecord removed = calls.onLeader(MetadataShard.ID, NodeOps.REMOVE, arguments, calls.afterProgress(deadline));
         if (alive) {
             tell(known);
         }
@@ -65,7 +66,7 @@ public final class NodeRemoval {
     /** Removes one incarnation of a node, but only while it is down and no striped file still needs its chunks. */
     public void removeFailed(PeerId peer, long deadline) {
         NodeId node = peer.node();
-        NodeRecord known = NodeRecord.read(look(node, deadline));
+        NodeRecord known = look(node, deadline);
         checkNoMember(node, deadline);
         try {
             checkHoldsNoChunks(node, deadline);
@@ -80,21 +81,20 @@ public final class NodeRemoval {
         if (isAliveAndEmpty(known)) {
             throw new AdminException("ALIVE", "node " + node + " answers again");
         }
-        ObjectNode arguments = ClusterCalls.none().put("node", node.value()).put("peer", peer.toString());
-        calls.onLeader(MetadataShard.ID, "nodes.remove", arguments, deadline);
+        NodeOps.Remove arguments = new NodeOps.Remove(node, Optional.of(peer), false);
+        calls.onLeader(MetadataShard.ID, NodeOps.REMOVE, arguments, deadline);
     }
 
     /** A change of members that was broken off may have let it in unknown to the metadata; the leaders know. */
     private void checkNoMember(NodeId node, long deadline) {
         calls.eventually(deadline, "leaders of all shards", () -> {
-            JsonNode shards = calls.onLeader(MetadataShard.ID, "shards.list", ClusterCalls.none(), deadline);
-            Collection<JsonNode> statuses = calls.everybodyAsJson();
+            List<ShardRecord> shards = calls.shards(deadline);
+            List<NodeStatus> statuses = calls.everybody().nodes();
             List<String> having = new ArrayList<>();
-            for (JsonNode record : shards.path("shards")) {
-                String shard = record.path("descriptor").path("shard").asText();
-                if (record.path("state").asText().equals(ShardRecord.State.ACTIVE.name())
-                        && hasMember(leader(statuses, shard), node)) {
-                    having.add(shard);
+            for (ShardRecord record : shards) {
+                ShardId shard = record.descriptor().shard();
+                if (record.state() == ShardInfo.State.ACTIVE && hasMember(leader(statuses, shard), node)) {
+                    having.add(shard.value());
                 }
             }
             if (!having.isEmpty()) {
@@ -110,9 +110,7 @@ public final class NodeRemoval {
     /** Those of a dead node are made anew on others; a living one can give them away before. */
     private void checkHoldsNoChunks(NodeId node, long deadline) {
         List<String> having = new ArrayList<>();
-        for (JsonNode record : calls.onLeader(MetadataShard.ID, "shards.list", ClusterCalls.none(), deadline)
-                .path("shards")) {
-            ShardRecord shard = ShardRecord.read((ObjectNode) record);
+        for (ShardRecord shard : calls.shards(deadline)) {
             if (shard.state() == ShardRecord.State.ACTIVE
                     && holdsChunks(calls, shard.descriptor(), node, calls.afterProgress(deadline))) {
                 having.add(shard.descriptor().shard().value());
@@ -132,19 +130,16 @@ public final class NodeRemoval {
         if (shard.consensus().isMultiMaster()) {
             return false;
         }
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.shard().value())
-                .put("group", shard.groupId().toString())
-                .put("orStandby", true);
-        JsonNode objects = calls.onLeader(shard.shard(), "objects.list", arguments, deadline);
-        return ObjectJson.read(objects).published().stream()
+        LogOps.ObjectQuery all =
+                new LogOps.ObjectQuery(shard.shard(), shard.groupId().toString(), Optional.empty(), true);
+        return calls.onLeader(shard.shard(), LogOps.OBJECTS, all, deadline).listing().published().stream()
                 .anyMatch(object -> object.nodes().contains(node));
     }
 
-    private static JsonNode leader(Collection<JsonNode> statuses, String shard) {
-        for (JsonNode status : statuses) {
-            for (JsonNode replica : status.path("shards")) {
-                if (replica.path("shard").asText().equals(shard) && ClusterCalls.knowsMembers(replica)) {
+    private static ReplicaStatus leader(List<NodeStatus> statuses, ShardId shard) {
+        for (NodeStatus status : statuses) {
+            for (ReplicaStatus replica : status.shards()) {
+                if (replica.shard().equals(shard) && replica.knowsMembers()) {
                     return replica;
                 }
             }
@@ -157,22 +152,18 @@ public final class NodeRemoval {
                         + " it with 'quorate shards remove " + shard + "'");
     }
 
-    private static boolean hasMember(JsonNode leader, NodeId node) {
-        return ClusterCalls.members(leader).stream()
-                .anyMatch(peer -> peer.id().node().equals(node));
+    private static boolean hasMember(ReplicaStatus leader, NodeId node) {
+        return leader.peers().stream().anyMatch(peer -> peer.id().node().equals(node));
     }
 
     /** False if it does not answer, or somebody else does at its address. */
     private boolean isAliveAndEmpty(NodeRecord node) {
-        Optional<JsonNode> status = status(node);
-        if (status.isEmpty()
-                || !status.get().path("peer").asText().equals(node.peer().toString())) {
+        Optional<NodeStatus> status = status(node);
+        if (status.isEmpty() || !status.get().peer().equals(node.peer())) {
             return false;
         }
         List<String> served = new ArrayList<>();
-        status.get()
-                .path("shards")
-                .forEach(replica -> served.add(replica.path("shard").asText()));
+        status.get().shards().forEach(replica -> served.add(replica.shard().value()));
         if (!served.isEmpty()) {
             throw new AdminException(
                     "ALIVE",
@@ -184,9 +175,9 @@ public final class NodeRemoval {
         return true;
     }
 
-    private Optional<JsonNode> status(NodeRecord node) {
+    private Optional<NodeStatus> status(NodeRecord node) {
         try {
-            return Optional.of(calls.call(node.address(), "status", ClusterCalls.none(), STEP));
+            return Optional.of(calls.call(node.address(), StatusRequest.STATUS, StatusRequest.ALL, STEP));
         } catch (AdminException e) {
             Attempts.rethrowIfDenied(e);
             progress.accept("taken for dead: " + e.getMessage());
@@ -197,8 +188,8 @@ public final class NodeRemoval {
     /** It finds out by itself where it has shards; one that has none asks nobody. */
     private void tell(NodeRecord node) {
         try {
-            ObjectNode arguments = ClusterCalls.none().put("peer", node.peer().toString());
-            calls.call(node.address(), "node.dismiss", arguments, STEP);
+
+            calls.call(node.address(), NodeOps.DISMISS, new NodeOps.Dismiss(Optional.of(node.peer())), STEP);
             progress.accept("node " + node.node() + " knows that it was removed; it can be stopped");
         } catch (AdminException e) {
             progress.accept("node " + node.node() + " could not be told: " + e.getMessage());

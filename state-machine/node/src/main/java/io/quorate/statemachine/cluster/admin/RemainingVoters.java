@@ -1,7 +1,7 @@
 package io.quorate.statemachine.cluster.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.Peer;
@@ -36,33 +36,32 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
      *
      * @param leader the shard's status on its leader
      */
-    public static RemainingVoters look(ClusterCalls calls, ShardId shard, JsonNode leader, List<Peer> staying) {
-        long committed = leader.path("committedIndex").asLong();
+    public static RemainingVoters look(ClusterCalls calls, ShardId shard, ReplicaStatus leader, List<Peer> staying) {
+        long committed = leader.committedIndex();
         return new RemainingVoters(
                 shard,
                 staying.stream()
-                        .map(peer -> voter(peer, calls.statusOf(shard, peer), committed))
+                        .map(peer -> voter(peer, calls.replicaOn(shard, peer), committed))
                         .toList());
     }
 
-    private static Voter voter(Peer peer, Optional<JsonNode> replica, long committed) {
-        long applied =
-                replica.map(status -> status.path("appliedIndex").asLong(-1)).orElse(-1L);
+    private static Voter voter(Peer peer, Optional<ReplicaStatus> replica, long committed) {
+        long applied = replica.map(ReplicaStatus::appliedIndex).orElse(-1L);
         Optional<String> trouble =
                 replica.isEmpty() ? Optional.of("does not answer") : trouble(replica.get(), committed - applied);
         return new Voter(peer, applied, trouble);
     }
 
     /** Who has a problem does not count: whether it still logs is not known, and it may not come back by itself. */
-    private static Optional<String> trouble(JsonNode replica, long behind) {
-        JsonNode problem = replica.path("problem");
-        if (problem.isTextual() && !ReplicaHealth.isWarning(problem.asText())) {
-            return Optional.of("has a problem (" + problem.asText() + ")");
+    private static Optional<String> trouble(ReplicaStatus replica, long behind) {
+        Optional<String> problem = replica.problem();
+        if (problem.isPresent() && !ReplicaHealth.isWarning(problem.get())) {
+            return Optional.of("has a problem (" + problem.get() + ")");
         }
         if (behind > LogStatus.MAX_LAG_ENTRIES) {
             return Optional.of("is " + behind + BEHIND);
         }
-        return replica.path("leader").isTextual() ? Optional.empty() : Optional.of(NO_LEADER);
+        return replica.leader().isPresent() ? Optional.empty() : Optional.of(NO_LEADER);
     }
 
     private List<Voter> well() {

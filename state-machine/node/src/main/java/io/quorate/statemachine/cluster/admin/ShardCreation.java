@@ -1,13 +1,16 @@
 package io.quorate.statemachine.cluster.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -36,26 +39,23 @@ public final class ShardCreation {
         this.progress = progress;
     }
 
-    /**
-     * As {@link io.quorate.statemachine.node.ClusterAdmin#createShard}.
-     *
-     * @param arguments made by {@link #arguments}
-     */
-    public JsonNode create(ShardId shard, ObjectNode arguments) {
+    /** As {@link io.quorate.statemachine.node.TypedAdmin#createShard}. */
+    public ShardRecord create(ShardOps.Create arguments) {
+        ShardId shard = arguments.shard();
         long deadline = calls.deadline();
-        boolean standby = arguments.path("standby").asBoolean();
-        JsonNode created = reserve(arguments, deadline);
-        boolean exists = created.path("state").asText().equals(ShardRecord.State.ACTIVE.name());
+        ShardRecord created = reserve(arguments, deadline);
+        boolean exists = created.state() == ShardInfo.State.ACTIVE;
         progress.accept("shard " + shard + (exists ? " exists already" : " is being created"));
-        ShardDescriptor founded = DescriptorJson.readDescriptor(created.path("descriptor"));
+        ShardDescriptor founded = created.descriptor();
         if (founded.consensus().isMultiMaster()) {
             awaitReplicas(founded, exists, calls.afterProgress(deadline));
             return created;
         }
-        JsonNode leader = calls.eventually(
-                calls.afterProgress(deadline), "leader of shard " + shard, () -> calls.findLeader(founded));
-        boolean unused = leader.path("appliedLsn").asLong() == 0;
-        if (!standby && (!exists || unused)) { // what serves already is raised by who says so: there is no way back
+        ReplicaStatus leader = calls.eventually(
+                calls.afterProgress(deadline), "leader of shard " + shard, () -> calls.locateLeader(founded));
+        boolean unused = leader.appliedLsn() == 0;
+        if (!arguments.standby()
+                && (!exists || unused)) { // what serves already is raised by who says so: there is no way back
             beginAtNewestVersion(shard);
         }
         return created;
@@ -63,85 +63,68 @@ public final class ShardCreation {
 
     /** A shard without a leader serves as soon as one replica does. All members of a new one have just answered, so it waits for all. */
     private void awaitReplicas(ShardDescriptor shard, boolean exists, long deadline) {
-        calls.leaderOrMaster(shard.shard(), deadline);
+        calls.awaitLeaderOrMaster(shard.shard(), deadline);
         for (Peer peer : exists ? List.<Peer>of() : shard.peers()) {
             calls.eventually(
                     calls.afterProgress(deadline),
                     "shard " + shard.shard() + " on " + peer.id().node(),
-                    () -> calls.statusOf(shard.shard(), peer)
-                            .filter(ClusterCalls::knowsMembers)
+                    () -> calls.replicaOn(shard.shard(), peer)
+                            .filter(ReplicaStatus::knowsMembers)
                             .orElseThrow(() -> new AdminException(
                                     "BEHIND", "node " + peer.id().node() + " has not opened shard " + shard.shard())));
         }
     }
 
     /** Writes the shard's record and returns it. Its members must pass the {@link EngineChecks} first. */
-    public JsonNode reserve(ObjectNode arguments, long deadline) {
-        ObjectNode request = arguments.deepCopy();
-        plan(arguments, deadline).ifPresent(planned -> {
-            new EngineChecks(calls).checkMembers(planned, deadline);
-            // Placement could choose other nodes the second time.
-            ArrayNode nodes = request.putArray("nodes");
-            planned.peers().forEach(peer -> nodes.add(peer.id().node().value()));
-        });
-        return calls.onLeader(MetadataShard.ID, "shards.create", request, deadline);
+    public ShardRecord reserve(ShardOps.Create arguments, long deadline) {
+        Optional<ShardDescriptor> planned = plan(arguments, deadline);
+        planned.ifPresent(shard -> new EngineChecks(calls).checkMembers(shard, deadline));
+        // Placement could choose other nodes the second time.
+        List<NodeId> nodes = planned.map(shard ->
+                        shard.peers().stream().map(peer -> peer.id().node()).toList())
+                .orElse(arguments.nodes());
+        return calls.onLeader(MetadataShard.ID, ShardOps.CREATE, arguments.on(nodes, false), deadline)
+                .record();
     }
 
     /** Returns the shard that would be created, if its members need a check; empty for a shard that exists. */
-    public Optional<ShardDescriptor> plan(ObjectNode arguments, long deadline) {
-        Consensus consensus = DescriptorJson.readConsensus(arguments);
+    public Optional<ShardDescriptor> plan(ShardOps.Create arguments, long deadline) {
+        Consensus consensus = arguments.engine();
         if (consensus.equals(Consensus.RAFT)) {
-            boolean custom =
-                    !EngineChecks.isBuiltIn(arguments.path("application").asText());
+            boolean custom = !EngineChecks.isBuiltIn(arguments.application());
             return custom && supportsDryRun(deadline) ? dryRun(arguments, deadline) : Optional.empty();
         }
         // A leader of an earlier build would ignore both the engine and the dry run. None can lead at the required
         // level.
         calls.eventually(deadline, "the cluster's feature level", () -> {
-            JsonNode leader = calls.findLeader(MetadataShard.ID, List.of());
-            String address = leader.path("address").asText();
-            if (leader.path("versions").path("featureLevel").asInt() < VersionSupport.ENGINES) {
+            ReplicaStatus leader = calls.locateLeader(MetadataShard.ID, List.of());
+            String address = leader.address();
+            if (leader.versions().orElseThrow().featureLevel() < VersionSupport.ENGINES) {
                 // After this read, a leader that has just restarted has applied any raise.
-                calls.call(address, "nodes.list", ClusterCalls.none(), ClusterCalls.STEP);
-                leader = calls.findLeader(MetadataShard.ID, List.of());
+                calls.call(address, NodeOps.LIST, EMPTY, ClusterCalls.STEP);
+                leader = calls.locateLeader(MetadataShard.ID, List.of());
             }
-            MetadataShard.checkAllows(
-                    leader.path("versions").path("featureLevel").asInt(), consensus);
+            MetadataShard.checkAllows(leader.versions().orElseThrow().featureLevel(), consensus);
             return leader;
         });
         return dryRun(arguments, deadline);
     }
 
     private boolean supportsDryRun(long deadline) {
-        JsonNode leader = calls.eventually(
-                deadline, "the cluster's feature level", () -> calls.findLeader(MetadataShard.ID, List.of()));
-        return leader.path("versions").path("featureLevel").asInt() >= VersionSupport.ENGINES;
+        ReplicaStatus leader = calls.eventually(
+                deadline, "the cluster's feature level", () -> calls.locateLeader(MetadataShard.ID, List.of()));
+        return leader.versions().orElseThrow().featureLevel() >= VersionSupport.ENGINES;
     }
 
-    private Optional<ShardDescriptor> dryRun(ObjectNode arguments, long deadline) {
-        JsonNode record = calls.onLeader(
-                MetadataShard.ID, "shards.create", arguments.deepCopy().put("dryRun", true), deadline);
-        return record.path("planned").asBoolean()
-                ? Optional.of(DescriptorJson.readDescriptor(record.path("descriptor")))
-                : Optional.empty();
-    }
-
-    /** Of {@code shards.create}; {@link DescriptorJson#putConsensus} adds the engine. */
-    public static ObjectNode arguments(
-            ShardId shard, String application, boolean standby, List<NodeId> nodes, int replicas) {
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("application", application)
-                .put("standby", standby)
-                .put("replicas", replicas);
-        arguments.putArray("nodes");
-        nodes.forEach(node -> arguments.withArray("/nodes").add(node.value()));
-        return arguments;
+    private Optional<ShardDescriptor> dryRun(ShardOps.Create arguments, long deadline) {
+        ShardOps.Created reply =
+                calls.onLeader(MetadataShard.ID, ShardOps.CREATE, arguments.on(arguments.nodes(), true), deadline);
+        return reply.planned() ? Optional.of(reply.record().descriptor()) : Optional.empty();
     }
 
     /** The log begins with the oldest version that its members may have; where all answer, it goes on with the newest. */
     private void beginAtNewestVersion(ShardId shard) {
-        JsonNode survey = versions.survey(shard);
+        Versions survey = versions.survey(shard);
         if (!isWhole(survey)) {
             progress.accept("shard " + shard + " waits for members that have not opened it yet");
             survey = Attempts.settled(
@@ -150,7 +133,7 @@ public final class ShardCreation {
                     () -> versions.survey(shard),
                     ShardCreation::isWhole);
         }
-        boolean older = !survey.path("newest").equals(survey.path("versions"));
+        boolean older = !survey.newest().equals(survey.versions());
         if (older && isWhole(survey)) {
             versions.run(shard, OptionalInt.empty(), false);
         } else if (older) {
@@ -160,7 +143,7 @@ public final class ShardCreation {
         }
     }
 
-    private static boolean isWhole(JsonNode survey) {
-        return survey.path("silent").isEmpty();
+    private static boolean isWhole(Versions survey) {
+        return survey.silent().isEmpty();
     }
 }

@@ -1,13 +1,17 @@
 package io.quorate.statemachine.cluster.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
-import io.quorate.statemachine.cluster.rpc.AdminRecipient;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionRange;
 import java.util.ArrayList;
@@ -26,57 +30,43 @@ public final class VersionRaise {
         this.calls = calls;
     }
 
-    /** As {@link io.quorate.statemachine.node.ClusterAdmin#surveyVersions}. */
-    public JsonNode survey(ShardId shard) {
-        ObjectNode arguments = ClusterCalls.none().put("shard", shard.value());
-        return calls.onLeader(shard, "versions.survey", arguments, calls.deadline());
+    /** As {@link io.quorate.statemachine.node.TypedAdmin#surveyVersions}. */
+    public Versions survey(ShardId shard) {
+        return calls.onLeader(LogOps.VERSIONS, new LogOps.Of(shard));
     }
 
-    /** As {@link io.quorate.statemachine.node.ClusterAdmin#upgradeShard}. */
-    public JsonNode run(ShardId shard, OptionalInt applyVersion, boolean dryRun) {
-        ObjectNode arguments = ClusterCalls.none().put("shard", shard.value());
-        applyVersion.ifPresent(version -> arguments.put("applyVersion", version));
-        if (shard.equals(MetadataShard.ID)) {
-            ObjectNode plan = ask(shard, arguments.put("dryRun", true)).deepCopy();
-            int level = plan.path("wanted").path("featureLevel").asInt();
-            boolean higher = level > plan.path("before").path("featureLevel").asInt();
-            List<String> objections = higher ? ofOtherNodes(level) : List.of();
-            if (dryRun) {
-                objections.forEach(plan.withArray("/objections")::add);
-                return plan;
-            }
-            if (!objections.isEmpty()) {
-                throw new AdminException(
-                        "REFUSED",
-                        "the cluster was not raised to feature level " + level + ": " + String.join("; ", objections));
-            }
-            arguments.put("featureLevel", level);
+    /** As {@link io.quorate.statemachine.node.TypedAdmin#upgradeShard}. */
+    public Upgrade run(ShardId shard, OptionalInt applyVersion, boolean dryRun) {
+        if (!shard.equals(MetadataShard.ID)) {
+            return ask(shard, Optional.empty(), applyVersion, dryRun);
         }
-        return ask(shard, arguments.put("dryRun", dryRun));
-    }
-
-    private JsonNode ask(ShardId shard, ObjectNode arguments) {
-        return calls.onLeader(shard, "versions.raise", arguments, calls.deadline());
-    }
-
-    private List<String> ofOtherNodes(int level) {
-        List<String> objections = new ArrayList<>();
-        JsonNode list = calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), calls.deadline());
-        for (JsonNode node : list.path("nodes")) {
-            objection(node, level).ifPresent(objections::add);
+        Upgrade plan = ask(shard, Optional.empty(), applyVersion, true);
+        int level = plan.wanted().featureLevel();
+        List<String> objections = new ArrayList<>(dryRun ? plan.objections() : List.of());
+        if (level > plan.before().featureLevel()) {
+            calls.nodes(calls.deadline()).forEach(node -> objection(node, level).ifPresent(objections::add));
         }
-        return objections;
+        if (dryRun) {
+            return new Upgrade(plan.before(), plan.wanted(), objections, plan.lsn(), plan.raised());
+        }
+        if (!objections.isEmpty()) {
+            throw new AdminException(
+                    "REFUSED",
+                    "the cluster was not raised to feature level " + level + ": " + String.join("; ", objections));
+        }
+        return ask(shard, Optional.of(level), applyVersion, false);
     }
 
-    private Optional<String> objection(JsonNode node, int level) {
-        NodeRecord record = NodeRecord.read(node);
+    private Upgrade ask(ShardId shard, Optional<Integer> level, OptionalInt applyVersion, boolean dryRun) {
+        Optional<Integer> version = applyVersion.stream().boxed().findFirst();
+        return calls.onLeader(LogOps.RAISE, new LogOps.Raise(shard, level, version, Optional.of(dryRun)));
+    }
+
+    private Optional<String> objection(NodeRecord record, int level) {
         try {
-            JsonNode hello = calls.call(
-                    record.address(),
-                    "hello",
-                    AdminRecipient.name(record.node(), ClusterCalls.none()),
-                    ClusterCalls.STEP);
-            VersionRange levels = DescriptorJson.readRange(hello.path("featureLevels"));
+            Peer node = new Peer(record.peer(), record.address(), Role.VOTER);
+            VersionRange levels =
+                    calls.call(node, NodeOps.HELLO, EMPTY, ClusterCalls.STEP).featureLevels();
             return levels.contains(level)
                     ? Optional.empty()
                     : Optional.of("node " + record.node() + " has feature levels " + levels

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
@@ -8,6 +7,7 @@ import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The operations that change the metadata of shards: carried out on the metadata shard's leader. Blocking. */
 public final class ClusterOperations {
@@ -47,8 +48,7 @@ public final class ClusterOperations {
     }
 
     /** Begins the metadata of a new cluster with its own shard's descriptor; a no-op if it was begun. */
-    public JsonNode seed(JsonNode descriptor) {
-        ShardDescriptor own = DescriptorJson.readDescriptor(descriptor);
+    public ShardRecord seed(ShardDescriptor own) {
         Set<NodeId> everywhere =
                 own.peers().stream().map(peer -> peer.id().node()).collect(Collectors.toSet());
         ShardRecord record = new ShardRecord(own, ShardRecord.State.ACTIVE, everywhere);
@@ -60,18 +60,18 @@ public final class ClusterOperations {
             ObjectNode document = DescriptorJson.object().put("id", cluster.toString());
             metadata.replace(key, Optional.empty(), Optional.of(document));
         }
-        return record.write();
+        return record;
     }
 
     /**
-     * Creates a shard: {@code {shard, application, standby?, preloaded?, nodes?, replicas?, consensus?, consensusOptions?, dryRun?}}.
+     * Creates a shard.
      * Repeating it for one that exists answers with it. A dry run answers with the record that would be written, marked {@code planned}.
      */
-    public JsonNode createShard(JsonNode arguments) {
-        ShardId shard = DescriptorJson.parse(() -> new ShardId(DescriptorJson.text(arguments, "shard")));
-        String application = DescriptorJson.text(arguments, "application");
-        boolean standby = arguments.path("standby").asBoolean();
-        Consensus consensus = DescriptorJson.readConsensus(arguments);
+    public ShardOps.Created createShard(ShardOps.Create request) {
+        ShardId shard = request.shard();
+        String application = request.application();
+        boolean standby = request.standby();
+        Consensus consensus = request.engine();
         metadata.requireRepaired();
         MetadataShard.checkAllows(metadata.featureLevel(), consensus);
         // the oldest that this node still has: a node that was not restarted yet has it, too
@@ -80,20 +80,19 @@ public final class ClusterOperations {
         Optional<ObjectNode> before = metadata.get(ShardRecord.key(shard.value()));
         Optional<ShardRecord> known = before.map(ShardRecord::read);
         if (known.isPresent() && known.get().state() != ShardRecord.State.REMOVED) {
-            return repeated(known.get(), application, standby, consensus);
+            return new ShardOps.Created(repeated(known.get(), application, standby, consensus), false);
         }
         RouteOperations.checkNameFree(metadata, shard, known);
         Generation generation = facts.nextGeneration(
                 shard, known.map(record -> record.descriptor().generation()), metadata.generation());
         ShardDescriptor descriptor = DescriptorJson.parse(() -> new ShardDescriptor(
-                cluster, shard, generation, application, applyVersion, standby, members(shard, arguments), consensus));
+                cluster, shard, generation, application, applyVersion, standby, members(shard, request), consensus));
         ShardRecord empty = new ShardRecord(descriptor, ShardRecord.State.CREATING, Set.of());
-        ShardRecord record = arguments.path("preloaded").asBoolean() ? empty.on(ShardRecord.AWAITED) : empty;
-        if (arguments.path("dryRun").asBoolean()) {
-            return record.write().put("planned", true);
+        ShardRecord record = request.preloaded() ? empty.on(ShardRecord.AWAITED) : empty;
+        if (!request.dryRun()) {
+            changeWith(descriptor.peers(), record.key(), before, record.write());
         }
-        changeWith(descriptor.peers(), record.key(), before, record.write());
-        return record.write();
+        return new ShardOps.Created(record, request.dryRun());
     }
 
     /** A change of a shard by which these become members; fails if one of them is removed from the cluster meanwhile. */
@@ -104,7 +103,7 @@ public final class ClusterOperations {
         metadata.replaceAll(changes);
     }
 
-    private static JsonNode repeated(ShardRecord known, String application, boolean standby, Consensus consensus) {
+    private static ShardRecord repeated(ShardRecord known, String application, boolean standby, Consensus consensus) {
         if (known.state() == ShardRecord.State.REMOVING) {
             throw new AdminException(
                     "REMOVING", "shard " + known.descriptor().shard() + " is being removed; wait for it");
@@ -122,15 +121,14 @@ public final class ClusterOperations {
                     "shard " + descriptor.shard() + " exists with consensus engine " + descriptor.consensus()
                             + ", which cannot be changed to " + consensus);
         }
-        return known.write();
+        return known;
     }
 
-    private List<Peer> members(ShardId shard, JsonNode arguments) {
+    private List<Peer> members(ShardId shard, ShardOps.Create request) {
         Map<NodeId, NodeRecord> known = nodes.registered();
-        List<NodeId> wanted = new ArrayList<>();
-        arguments.path("nodes").forEach(name -> wanted.add(new NodeId(name.asText())));
+        List<NodeId> wanted = new ArrayList<>(request.nodes());
         if (wanted.isEmpty()) {
-            int replicas = arguments.path("replicas").asInt(DEFAULT_REPLICAS);
+            int replicas = request.replicas().orElse(DEFAULT_REPLICAS);
             if (replicas > Math.max(DEFAULT_REPLICAS, known.size())) {
                 throw new AdminException(
                         "TOO_FEW_NODES",
@@ -156,40 +154,36 @@ public final class ClusterOperations {
     }
 
     private Placement placement(Map<NodeId, NodeRecord> known) {
-        List<ShardDescriptor> shards = metadata.list(ShardRecord.PREFIX).values().stream()
-                .map(ShardRecord::read)
-                .filter(record -> record.state() != ShardRecord.State.REMOVED)
+        List<ShardDescriptor> shards = listShards(ShardOps.Find.ALL).shards().stream()
                 .map(ShardRecord::descriptor)
                 .toList();
         return new Placement(shards, node -> known.get(node).zone());
     }
 
-    /** Removes a shard and its data: {@code {shard}}. Repeating it is a no-op. */
-    public JsonNode removeShard(JsonNode arguments) {
-        String shard = DescriptorJson.text(arguments, "shard");
+    /** Removes a shard and its data. Repeating it is a no-op. */
+    public ShardRecord removeShard(String shard) {
         if (shard.equals(MetadataShard.ID.value())) {
             throw new AdminException("REFUSED", "the metadata shard cannot be removed");
         }
         ObjectNode before = document(shard);
         ShardRecord record = ShardRecord.read(before);
         if (record.state() == ShardRecord.State.REMOVING || record.state() == ShardRecord.State.REMOVED) {
-            return before;
+            return record;
         }
-        ObjectNode removing = record.with(ShardRecord.State.REMOVING, Set.of()).write();
-        metadata.replace(record.key(), Optional.of(before), Optional.of(removing));
+        ShardRecord removing = record.with(ShardRecord.State.REMOVING, Set.of());
+        metadata.replace(record.key(), Optional.of(before), Optional.of(removing.write()));
         return removing;
     }
 
     /**
-     * Notes the members of a shard after a change: {@code {shard, generation, peers}}. While the shard is being removed none is struck
+     * Notes the members of a shard after a change. While the shard is being removed none is struck
      * off: all of them have something to delete.
      */
-    public JsonNode noteMembers(JsonNode arguments) {
-        String shard = DescriptorJson.text(arguments, "shard");
+    public ShardRecord noteMembers(ShardOps.Members request) {
+        String shard = request.shard();
         ObjectNode before = document(shard);
         ShardRecord record = ShardRecord.read(before);
-        Generation generation = DescriptorJson.parse(
-                () -> new Generation(arguments.path("generation").asLong()));
+        Generation generation = request.generation();
         if (record.state() == ShardRecord.State.REMOVED
                 || !record.descriptor().generation().equals(generation)) {
             throw new AdminException(
@@ -199,23 +193,20 @@ public final class ClusterOperations {
         if (record.state() == ShardRecord.State.CREATING) {
             throw new AdminException("BEHIND", "shard '" + shard + "' is being created; its members are noted then");
         }
-        List<Peer> peers = new ArrayList<>();
-        arguments.path("peers").forEach(peer -> peers.add(DescriptorJson.readPeer(peer)));
-        ObjectNode update = record.withMembers(peers).write();
+        ShardRecord update = record.withMembers(request.peers());
         try {
-            changeWith(joining(record, peers), record.key(), Optional.of(before), update);
+            changeWith(joining(record, request.peers()), record.key(), Optional.of(before), update.write());
         } catch (AdminException e) {
             throw e.error().equals(NodeRecord.REMOVED_NODE) ? memberOfNoCluster(shard, e) : e;
         }
         return update;
     }
 
-    /** {@code {shard}}: writes its record again as it is, so that the topology's version grows with what only the shard's own log holds. */
-    public JsonNode touchShard(JsonNode arguments) {
-        String shard = DescriptorJson.text(arguments, "shard");
+    /** Writes its record again as it is, so that the topology's version grows with what only the shard's own log holds. */
+    public ShardRecord touchShard(String shard) {
         ObjectNode record = document(shard);
         metadata.replace(ShardRecord.key(shard), Optional.of(record), Optional.of(record));
-        return record;
+        return ShardRecord.read(record);
     }
 
     /** Who is to be noted as a member and was none; nobody joins a shard that is being removed. */
@@ -240,21 +231,17 @@ public final class ClusterOperations {
                 .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' in the cluster"));
     }
 
-    /** Lists the shards: {@code {lookingFor?}}. If the shard that the caller is looking for exists, the others are left out. */
-    public JsonNode listShards(JsonNode arguments) {
-        Optional<ObjectNode> found = Optional.ofNullable(
-                        arguments.path("lookingFor").textValue())
-                .flatMap(shard -> metadata.get(ShardRecord.key(shard)))
-                .filter(ClusterOperations::exists);
-        ObjectNode answer = DescriptorJson.object();
-        answer.putArray("shards")
-                .addAll(found.map(List::of).orElseGet(() -> metadata.list(ShardRecord.PREFIX).values().stream()
-                        .filter(ClusterOperations::exists)
-                        .toList()));
-        return answer;
+    /** Lists the shards. If the shard that the caller is looking for exists, the others are left out. */
+    public ShardOps.Shards listShards(ShardOps.Find request) {
+        List<ShardRecord> found = existing(request.lookingFor().map(ShardRecord::key).flatMap(metadata::get).stream());
+        return new ShardOps.Shards(
+                found.isEmpty() ? existing(metadata.list(ShardRecord.PREFIX).values().stream()) : found);
     }
 
-    private static boolean exists(JsonNode shard) {
-        return !shard.path("state").asText().equals(ShardRecord.State.REMOVED.name());
+    private static List<ShardRecord> existing(Stream<ObjectNode> documents) {
+        return documents
+                .map(ShardRecord::read)
+                .filter(record -> record.state() != ShardRecord.State.REMOVED)
+                .toList();
     }
 }

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.cluster.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
@@ -13,7 +13,6 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Zones;
 import io.quorate.wal.log.VersionRange;
-import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -37,14 +36,14 @@ public final class NodeRegistry {
     }
 
     /**
-     * Notes a node: {@code {peer, address, featureLevels}}. An earlier life of the same node's disk is replaced, if it was at the same
+     * Notes a node. An earlier life of the same node's disk is replaced, if it was at the same
      * address or removed. A life that was removed is refused, and so is a build that does not have the cluster's feature level, which
      * is that of the metadata shard's log.
      */
-    public JsonNode register(JsonNode arguments) {
-        PeerId peer = DescriptorJson.parse(() -> PeerId.parse(DescriptorJson.text(arguments, "peer")));
-        String address = DescriptorJson.parse(() -> Peer.checkAddress(DescriptorJson.text(arguments, "address")));
-        VersionRange levels = DescriptorJson.readRange(arguments.path("featureLevels"));
+    public NodeRecord register(NodeOps.Register request) {
+        PeerId peer = request.peer();
+        String address = DescriptorJson.parse(() -> Peer.checkAddress(request.address()));
+        VersionRange levels = request.featureLevels();
         if (!levels.contains(metadata.featureLevel())) {
             throw new AdminException(
                     "FEATURE_LEVEL",
@@ -62,34 +61,29 @@ public final class NodeRegistry {
             checkAddressFree(all.values(), peer, address);
         }
         known.filter(NodeRecord::isRegistered).ifPresent(record -> checkNotTakenOver(record, peer, address));
-        ObjectNode update = known.map(record -> record.registered(peer, address))
-                .orElseGet(() -> NodeRecord.of(peer, address))
-                .write();
-        metadata.replace(NodeRecord.key(peer.node()), before, Optional.of(update));
+        NodeRecord update =
+                known.map(record -> record.registered(peer, address)).orElseGet(() -> NodeRecord.of(peer, address));
+        metadata.replace(NodeRecord.key(peer.node()), before, Optional.of(update.write()));
         return update;
     }
 
     /** Says where a node stands: {@code {node, zone}}, with an empty zone for nowhere in particular. Answers with its record. */
-    public JsonNode place(JsonNode arguments) {
-        NodeId node = DescriptorJson.parse(() -> new NodeId(DescriptorJson.text(arguments, "node")));
-        String zone =
-                DescriptorJson.parse(() -> Zones.check(arguments.path("zone").asText()));
-        return change(node, record -> record.in(zone));
+    public NodeRecord place(NodeOps.Place request) {
+        String zone = DescriptorJson.parse(() -> Zones.check(request.zone()));
+        return change(request.node(), record -> record.in(zone));
     }
 
-    /** Says which chunks a node is given: {@code {node, chunks}}. Answers with its record. */
-    public JsonNode use(JsonNode arguments) {
-        NodeId node = DescriptorJson.parse(() -> new NodeId(DescriptorJson.text(arguments, "node")));
-        ChunkUse chunks = DescriptorJson.parse(() -> ChunkUse.parse(DescriptorJson.text(arguments, "chunks")));
-        return change(node, record -> record.given(chunks));
+    /** Says which chunks a node is given. Answers with its record. */
+    public NodeRecord use(NodeOps.Use request) {
+        return change(request.node(), record -> record.given(request.chunks()));
     }
 
-    private JsonNode change(NodeId node, UnaryOperator<NodeRecord> change) {
+    private NodeRecord change(NodeId node, UnaryOperator<NodeRecord> change) {
         ObjectNode before = metadata.get(NodeRecord.key(node))
                 .filter(document -> NodeRecord.read(document).isRegistered())
                 .orElseThrow(() -> unknown(node));
-        ObjectNode after = change.apply(NodeRecord.read(before)).write();
-        metadata.replace(NodeRecord.key(node), Optional.of(before), Optional.of(after));
+        NodeRecord after = change.apply(NodeRecord.read(before));
+        metadata.replace(NodeRecord.key(node), Optional.of(before), Optional.of(after.write()));
         return after;
     }
 
@@ -146,11 +140,8 @@ public final class NodeRegistry {
         return registered;
     }
 
-    public JsonNode list() {
-        ObjectNode answer = DescriptorJson.object();
-        answer.putArray("nodes");
-        registered().values().forEach(node -> answer.withArray("/nodes").add(node.write()));
-        return answer;
+    public NodeOps.Nodes list() {
+        return new NodeOps.Nodes(List.copyOf(registered().values()));
     }
 
     /**
@@ -177,25 +168,25 @@ public final class NodeRegistry {
      * Removes a node: {@code {node, peer?, dryRun?}}, with the life of its disk that is meant. Answers with its record; repeating it is
      * a no-op.
      */
-    public JsonNode remove(JsonNode arguments) {
-        NodeId node = DescriptorJson.parse(() -> new NodeId(DescriptorJson.text(arguments, "node")));
+    public NodeRecord remove(NodeOps.Remove request) {
+        NodeId node = request.node();
         ObjectNode before = metadata.get(NodeRecord.key(node)).orElseThrow(() -> unknown(node));
         NodeRecord known = NodeRecord.read(before);
-        String meant = arguments.path("peer").asText(known.peer().toString());
-        if (known.removed().contains(DescriptorJson.parse(() -> PeerId.parse(meant)))) {
-            return before;
+        PeerId meant = request.peer().orElse(known.peer());
+        if (known.removed().contains(meant)) {
+            return known;
         }
-        if (!known.peer().toString().equals(meant)) {
+        if (!known.peer().equals(meant)) {
             throw new AdminException(
                     AdminProtocol.EARLIER_LIFE,
                     "node " + node + " is " + known.peer() + " by now, not " + meant + "; look again");
         }
         checkInNoShard(node);
-        if (arguments.path("dryRun").asBoolean()) {
-            return before;
+        if (request.dryRun()) {
+            return known;
         }
-        ObjectNode removed = known.remove().write();
-        metadata.replace(NodeRecord.key(node), Optional.of(before), Optional.of(removed));
+        NodeRecord removed = known.remove();
+        metadata.replace(NodeRecord.key(node), Optional.of(before), Optional.of(removed.write()));
         return removed;
     }
 
@@ -228,19 +219,13 @@ public final class NodeRegistry {
                         + String.join(", ", shards) + "; take it out first: " + String.join(", ", remedies));
     }
 
-    /**
-     * {@code {peer}}: answers with the {@code cluster}, with {@code removed}, a text, if that life of a node was, and with the {@code
-     * address} at which it is registered, if it is.
-     */
-    public JsonNode standing(JsonNode arguments) {
-        PeerId peer = DescriptorJson.parse(() -> PeerId.parse(DescriptorJson.text(arguments, "peer")));
-        ObjectNode answer =
-                DescriptorJson.object().put("cluster", metadata.cluster().toString());
+    /** Says whether this incarnation of a node was removed, or at which address it is registered. */
+    public NodeOps.Standing standing(PeerId peer) {
         Optional<NodeRecord> known = metadata.get(NodeRecord.key(peer.node())).map(NodeRecord::read);
-        known.filter(record -> record.removed().contains(peer))
-                .ifPresent(record -> answer.put("removed", NodeRecord.textOfRemoved(peer)));
-        known.filter(record -> record.isRegistered() && record.peer().equals(peer))
-                .ifPresent(record -> answer.put("address", record.address()));
-        return answer;
+        return new NodeOps.Standing(
+                metadata.cluster(),
+                known.filter(record -> record.removed().contains(peer)).map(record -> NodeRecord.textOfRemoved(peer)),
+                known.filter(record -> record.isRegistered() && record.peer().equals(peer))
+                        .map(NodeRecord::address));
     }
 }

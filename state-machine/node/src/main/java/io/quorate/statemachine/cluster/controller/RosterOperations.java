@@ -1,15 +1,14 @@
 package io.quorate.statemachine.cluster.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.wal.engine.ReplicaRoster;
 import java.util.ArrayList;
@@ -21,16 +20,15 @@ public final class RosterOperations {
     private RosterOperations() {}
 
     /**
-     * {@code {shard, generation, add?, replaces?, remove?, expected?}}: adds a peer, removes the replica on a node, or only reads. Answers with the
+     * Adds a peer, removes the replica on a node, or only reads. Answers with the
      * roster; a change that was made already is a no-op.
      */
-    public static JsonNode change(MetadataShard metadata, JsonNode arguments) {
-        String shard = DescriptorJson.text(arguments, "shard");
+    public static MemberOps.Roster change(MetadataShard metadata, MemberOps.Change request) {
+        String shard = request.shard().value();
         Optional<ObjectNode> document = metadata.get(ShardRecord.key(shard));
         ShardRecord record = document.map(ShardRecord::read)
                 .filter(found -> found.descriptor().consensus().isMultiMaster())
-                .filter(found -> found.descriptor().generation().value()
-                        == arguments.path("generation").asLong())
+                .filter(found -> found.descriptor().generation().value() == request.generation())
                 .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no such gossip shard '" + shard + "'"));
         if (record.state() != ShardRecord.State.ACTIVE) {
             String error = record.state() == ShardRecord.State.CREATING ? "BEHIND" : "UNKNOWN_SHARD";
@@ -40,11 +38,11 @@ public final class RosterOperations {
         Optional<ObjectNode> stored = metadata.get(key);
         ReplicaRoster before = stored.map(RosterJson::read)
                 .orElseGet(() -> ReplicaRoster.founding(record.descriptor().peers()));
-        ReplicaRoster after = changed(shard, before, arguments);
+        ReplicaRoster after = changed(shard, before, request.edit());
         ObjectNode written = stored.filter(found -> after.equals(before)).orElseGet(() -> RosterJson.write(after));
         if (!after.equals(before)) {
-            replaced(arguments).ifPresent(node -> written.put(RosterJson.REPLACES, node.value()));
-            if (ExpectedMembers.read(arguments, record.descriptor())
+            request.edit().replaces().ifPresent(node -> written.put(RosterJson.REPLACES, node.value()));
+            if (ExpectedMembers.check(request.expected(), record.descriptor())
                     .filter(expected -> !expected.equals(before.joined().keySet()))
                     .isPresent()) {
                 throw new AdminException(
@@ -62,23 +60,18 @@ public final class RosterOperations {
                     Optional.of(record.withMembers(after.peers()).write())));
             metadata.replaceAll(changes);
         }
-        return written;
+        return AdminJson.read(written, MemberOps.Roster.class);
     }
 
-    private static Optional<NodeId> replaced(JsonNode arguments) {
-        return Optional.ofNullable(arguments.path(RosterJson.REPLACES).textValue())
-                .map(node -> DescriptorJson.parse(() -> new NodeId(node)));
-    }
-
-    private static ReplicaRoster changed(String shard, ReplicaRoster roster, JsonNode arguments) {
-        if (arguments.has("add")) {
-            Peer peer = DescriptorJson.readPeer(arguments.path("add"));
+    private static ReplicaRoster changed(String shard, ReplicaRoster roster, MemberOps.Edit edit) {
+        if (edit.add().isPresent()) {
+            Peer peer = edit.add().get();
             Optional<Peer> present = roster.on(peer.id().node());
             boolean wiped =
                     present.filter(earlier -> !earlier.id().equals(peer.id())).isPresent();
             if (wiped
                     && roster.joined().size() > 1
-                    && replaced(arguments).equals(Optional.of(peer.id().node()))) {
+                    && edit.replaces().equals(Optional.of(peer.id().node()))) {
                 return roster.without(present.get()).with(peer);
             }
             if (present.isPresent() && !present.get().equals(peer)) {
@@ -90,9 +83,8 @@ public final class RosterOperations {
             }
             return present.isPresent() ? roster : roster.with(peer);
         }
-        Optional<Peer> leaving = Optional.ofNullable(arguments.path("remove").textValue())
-                .flatMap(node -> roster.on(DescriptorJson.parse(() -> new NodeId(node))));
-        if (leaving.isPresent() && arguments.path("version").asLong(roster.version()) != roster.version()) {
+        Optional<Peer> leaving = edit.remove().flatMap(roster::on);
+        if (leaving.isPresent() && edit.version().orElse(roster.version()) != roster.version()) {
             throw new AdminException(
                     AdminProtocol.MEMBERS_CHANGED, "the replicas of shard " + shard + " changed during the handover");
         }

@@ -1,55 +1,51 @@
 package io.quorate.statemachine.cluster.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.MetadataShard.Change;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.route.RouteJson;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The routes of the cluster, in its metadata: carried out on the metadata shard's leader. Blocking. */
 public final class RouteOperations {
     private RouteOperations() {}
 
-    /**
-     * {@code {version, routes: {NAME: ROUTE}, last: {NAME: ROUTE}}}, the latter with those that have ended; the version is the LSN of the last
-     * change of a node, a shard or a route.
-     */
-    public static JsonNode list(MetadataShard metadata) {
-        ObjectNode answer = DescriptorJson.object();
-        answer.put(
-                "version",
-                Stream.of(NodeRecord.PREFIX, ShardRecord.PREFIX, RouteJson.PREFIX)
-                        .mapToLong(metadata::lastChange)
-                        .max()
-                        .orElse(0));
-        ObjectNode routes = answer.putObject("routes");
-        ObjectNode last = answer.putObject("last");
+    /** Lists the routes; {@code last} includes those that have ended. The version is the LSN of the last change of the topology. */
+    public static ShardOps.Routes list(MetadataShard metadata) {
+        long version = Stream.of(NodeRecord.PREFIX, ShardRecord.PREFIX, RouteJson.PREFIX)
+                .mapToLong(metadata::lastChange)
+                .max()
+                .orElse(0);
+        Map<String, Route> routes = new TreeMap<>();
+        Map<String, Route> last = new TreeMap<>();
         metadata.list(RouteJson.PREFIX).forEach((key, document) -> {
             String name = key.substring(RouteJson.PREFIX.length());
-            last.set(name, RouteJson.write(RouteJson.read(document)));
-            RouteJson.find(document).ifPresent(route -> routes.set(name, document));
+            last.put(name, RouteJson.read(document));
+            RouteJson.find(document).ifPresent(route -> routes.put(name, route));
         });
-        return answer;
+        return new ShardOps.Routes(version, routes, last);
     }
 
     /**
-     * {@code {name, last?, after?, split: [SHARD], dryRun?}}: who asks has made sure that those whose keys others get never take writes again; they are
+     * Who asks has made sure that those whose keys others get never take writes again; they are
      * noted in the same transaction, so that no other shard gets their names. Refused if the route is not what it was taken for; again is a
      * no-op.
      */
-    public static JsonNode change(MetadataShard metadata, JsonNode arguments) {
-        String name = DescriptorJson.parse(() -> new ShardId(DescriptorJson.text(arguments, "name")).value());
-        Optional<Route> after = route(arguments, "after");
+    public static ShardOps.Reroute change(MetadataShard metadata, ShardOps.Reroute request) {
+        String name = DescriptorJson.parse(() -> new ShardId(request.name()).value());
+        Optional<Route> after = request.after();
         if (find(metadata, name)
                 .filter(shard -> shard.state() != ShardRecord.State.REMOVED)
                 .isPresent()) {
@@ -64,19 +60,19 @@ public final class RouteOperations {
         Optional<ObjectNode> document = metadata.get(key);
         Optional<Route> last = document.map(RouteJson::read);
         if (document.flatMap(RouteJson::find).equals(after)) {
-            return arguments;
+            return request;
         }
-        if (!last.equals(route(arguments, "last"))) {
+        if (!last.equals(request.last())) {
             throw new AdminException(
                     "CHANGED", "route " + name + " was changed by somebody else meanwhile; look again");
         }
-        if (arguments.path("dryRun").asBoolean()) {
-            return arguments;
+        if (request.dryRun()) {
+            return request;
         }
         List<Change> changes = new ArrayList<>();
         changes.add(new Change(key, document, after.map(RouteJson::write).or(() -> last.map(RouteJson::writeEnded))));
-        for (JsonNode split : arguments.path("split")) {
-            String shard = ShardRecord.key(split.asText());
+        for (ShardId split : request.split()) {
+            String shard = ShardRecord.key(split.value());
             metadata.get(shard)
                     .ifPresent(record -> changes.add(new Change(
                             shard,
@@ -84,7 +80,7 @@ public final class RouteOperations {
                             Optional.of(ShardRecord.read(record).asSplit().write()))));
         }
         metadata.replaceAll(changes);
-        return arguments;
+        return request;
     }
 
     private static void checkTakesKeys(MetadataShard metadata, String route, ShardId shard) {
@@ -98,11 +94,6 @@ public final class RouteOperations {
 
     private static Optional<ShardRecord> find(MetadataShard metadata, String shard) {
         return metadata.get(ShardRecord.key(shard)).map(ShardRecord::read);
-    }
-
-    private static Optional<Route> route(JsonNode arguments, String field) {
-        return Optional.ofNullable(arguments.get(field))
-                .map(route -> DescriptorJson.parse(() -> RouteJson.read(route)));
     }
 
     /** A route and a shard of one name could not be told apart by commands; and who was split has clients that still know its name. */

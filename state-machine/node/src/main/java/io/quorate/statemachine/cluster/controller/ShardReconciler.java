@@ -1,19 +1,20 @@
 package io.quorate.statemachine.cluster.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.cluster.rpc.AdminRecipient;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.quorum.VoterSets;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -142,7 +142,7 @@ public final class ShardReconciler {
     private void beginLeading(ShardRecord record) {
         Peer first = record.descriptor().peers().get(0);
         try {
-            call(first, "shard.lead", DescriptorJson.write(record.descriptor()));
+            call(first, ShardOps.LEAD, record.descriptor());
         } catch (AdminException e) {
             log.info(
                     "shard {} is led by whoever campaigns first: {}",
@@ -158,7 +158,7 @@ public final class ShardReconciler {
         }
         List<Peer> named = new ArrayList<>();
         for (Peer peer : record.descriptor().peers()) {
-            replicaOf(record, peer).ifPresent(replica -> named.addAll(ClusterCalls.members(replica)));
+            replicaOf(record, peer).ifPresent(replica -> named.addAll(replica.peers()));
         }
         return record.withMembers(named);
     }
@@ -166,39 +166,28 @@ public final class ShardReconciler {
     /** Who joins late votes for nobody before that, and is not there yet: were the leader to end now, there might be no majority. */
     private boolean hasHeardOfALeader(ShardRecord record, Peer peer) {
         return replicaOf(record, peer)
-                .filter(replica -> replica.path("leader").isTextual())
+                .filter(replica -> replica.leader().isPresent())
                 .isPresent();
     }
 
-    private Optional<JsonNode> replicaOf(ShardRecord record, Peer peer) {
-        UUID group = record.descriptor().groupId();
-        for (JsonNode replica : statusOf(record, peer).path("shards")) {
-            if (DescriptorJson.readDescriptor(replica.path("descriptor"))
-                    .groupId()
-                    .equals(group)) {
-                return Optional.of(replica);
-            }
-        }
-        return Optional.empty();
-    }
-
-    private JsonNode statusOf(ShardRecord record, Peer peer) {
-        String shard = record.descriptor().shard().value();
+    private Optional<ReplicaStatus> replicaOf(ShardRecord record, Peer peer) {
+        ShardDescriptor shard = record.descriptor();
         try {
-            return call(peer, "status", DescriptorJson.object().put("shard", shard));
+            return call(peer, StatusRequest.STATUS, StatusRequest.of(shard.shard()))
+                    .replica(shard.shard())
+                    .filter(its -> its.descriptor().orElseThrow().groupId().equals(shard.groupId()));
         } catch (AdminException unreachable) {
-            return DescriptorJson.object(); // said when it is asked to remove the shard
+            return Optional.empty(); // said when it is asked to remove the shard
         }
     }
 
-    private JsonNode call(Peer peer, String operation, ObjectNode arguments) {
+    private <Q, R> R call(Peer peer, AdminOperation<Q, R> operation, Q request) {
         AdminException before = silent.get(peer.id());
         if (before != null) {
             throw before;
         }
         try {
-            return nodes.call(
-                    peer.address(), operation, AdminRecipient.name(peer.id().node(), arguments), STEP_TIMEOUT);
+            return nodes.call(peer, operation, request, STEP_TIMEOUT);
         } catch (AdminException e) {
             if (e.error().equals(AdminClient.NO_ANSWER) || e.error().equals(AdminClient.UNREACHABLE)) {
                 silent.put(peer.id(), e);
@@ -224,16 +213,15 @@ public final class ShardReconciler {
     private boolean step(ShardRecord record, Peer peer) {
         try {
             if (record.state() == ShardRecord.State.REMOVING) {
-                call(peer, "shard.close", DescriptorJson.write(record.descriptor()));
+                call(peer, ShardOps.CLOSE, new ShardOps.Close(record.descriptor(), Optional.empty()));
             } else {
                 // once a majority has founded it, its members may be others by now: who comes late joins
                 // A late founder of a gossip shard learns of newer members from the other replicas.
                 boolean found = record.state() == ShardRecord.State.CREATING
                         || record.descriptor().consensus().isMultiMaster();
-                ObjectNode arguments = DescriptorJson.opening(record.descriptor(), found)
-                        .put("peer", peer.id().toString());
-                record.firstState().ifPresent(state -> arguments.put(ShardRecord.FIRST_STATE, state));
-                call(peer, "shard.open", arguments);
+                ShardOps.Open arguments =
+                        new ShardOps.Open(record.descriptor(), found, Optional.of(peer.id()), record.firstState());
+                call(peer, ShardOps.OPEN, arguments);
                 return found || hasHeardOfALeader(record, peer);
             }
             return true;

@@ -1,15 +1,12 @@
 package io.quorate.statemachine.cluster.controller;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
+import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
-import io.quorate.statemachine.cluster.rpc.AdminRecipient;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -123,7 +120,7 @@ final class SkipReconciler {
             all.put(peer.id(), peer);
             settle(record, peer).ifPresent(answer -> {
                 done.add(peer.id().toString());
-                for (Peer member : ClusterCalls.members(answer)) {
+                for (Peer member : answer.peers()) {
                     named.add(member.id());
                     toTell.add(member);
                 }
@@ -151,13 +148,9 @@ final class SkipReconciler {
     }
 
     /** Empty if the peer does not know yet. */
-    private Optional<JsonNode> settle(SkipRecord record, Peer peer) {
+    private Optional<SkipOps.Settled> settle(SkipRecord record, Peer peer) {
         try {
-            return Optional.of(nodes.call(
-                    peer.address(),
-                    "entry.settle",
-                    AdminRecipient.name(peer.id().node(), record.call(peer.id())),
-                    STEP_TIMEOUT));
+            return Optional.of(nodes.call(peer, SkipOps.SETTLE, SkipOps.Mark.of(record, peer.id()), STEP_TIMEOUT));
         } catch (AdminException e) {
             if (e.error().equals(AdminProtocol.DIVERGED)) {
                 log.error(
@@ -165,7 +158,7 @@ final class SkipReconciler {
                         record.shard().shard(),
                         peer.id().node(),
                         e.getMessage());
-                return Optional.of(DescriptorJson.object());
+                return Optional.of(new SkipOps.Settled(record.lsn(), List.of()));
             }
             complain(record, peer, e);
             return Optional.empty();

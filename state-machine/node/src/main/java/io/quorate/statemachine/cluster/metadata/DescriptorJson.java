@@ -64,15 +64,6 @@ public final class DescriptorJson {
         return parse(() -> new Consensus(engine, options).checked());
     }
 
-    /**
-     * Arguments of {@code shard.open}.
-     *
-     * @param found true only while the shard is being created; see {@link io.quorate.statemachine.shard.lifecycle.ShardHost#found}
-     */
-    public static ObjectNode opening(ShardDescriptor descriptor, boolean found) {
-        return write(descriptor).put("found", found);
-    }
-
     public static ObjectNode write(Peer peer) {
         return object().put("id", peer.id().toString())
                 .put("address", peer.address())

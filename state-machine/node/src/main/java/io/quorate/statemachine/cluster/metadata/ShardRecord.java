@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -124,12 +123,8 @@ public record ShardRecord(
                     State.valueOf(DescriptorJson.text(node, "state")),
                     done,
                     node.path("split").asBoolean(),
-                    firstStateIn(node));
+                    Optional.ofNullable(node.path(FIRST_STATE).textValue()));
         });
-    }
-
-    public static Optional<String> firstStateIn(JsonNode node) {
-        return Optional.ofNullable(node.path(FIRST_STATE).textValue());
     }
 
     /** What is said to whoever waits for its removal. */

@@ -6,7 +6,6 @@ import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
@@ -114,36 +113,13 @@ public record SkipRecord(
 
     /** Returns the mark that a replica keeps of this record. */
     public SkipMark mark() {
-        return readMark(call());
-    }
-
-    /** The same as {@link #call()}, for one life of a node's disk only. */
-    public ObjectNode call(PeerId peer) {
-        return call().put("peer", peer.toString());
-    }
-
-    /** Arguments of {@code entry.hold} and {@code entry.settle}. */
-    public ObjectNode call() {
         SkipMark.State mark =
                 switch (state) {
                     case PROPOSED -> SkipMark.State.HELD;
                     case DECIDED -> SkipMark.State.SKIPPED;
                     case WITHDRAWN -> SkipMark.State.RELEASED;
                 };
-        return DescriptorJson.object()
-                .put("group", group().toString())
-                .put("lsn", lsn.value())
-                .put("attempt", attempt)
-                .put("state", mark.name())
-                .put("checksum", checksum);
-    }
-
-    public static SkipMark readMark(JsonNode call) {
-        return DescriptorJson.parse(() -> new SkipMark(
-                new Lsn(call.path("lsn").asLong()),
-                call.path("attempt").asInt(),
-                SkipMark.State.valueOf(DescriptorJson.text(call, "state")),
-                call.path("checksum").asInt()));
+        return new SkipMark(lsn, attempt, mark, checksum);
     }
 
     public ObjectNode write() {

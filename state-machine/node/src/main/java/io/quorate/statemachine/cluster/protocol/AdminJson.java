@@ -77,6 +77,15 @@ public final class AdminJson {
         return MAPPER.valueToTree(value);
     }
 
+    /** Returns the tree that parsing the value's JSON gives, in which a small {@code long} is an integer node. */
+    public static JsonNode asReceived(Object value) {
+        try {
+            return MAPPER.readTree(MAPPER.writeValueAsString(value));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("cannot be written as JSON: " + value, e);
+        }
+    }
+
     /** @throws AdminException {@code INVALID}, naming the field, if the JSON does not fit the type */
     public static <T> T read(JsonNode json, Class<T> type) {
         try {

@@ -14,6 +14,8 @@ import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.quorate.statemachine.authority.ClusterFacts;
+import io.quorate.statemachine.authority.FactsCodec;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
@@ -33,11 +35,14 @@ import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionRange;
+import io.quorate.wal.recovery.SurvivingReplica;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -77,6 +82,10 @@ final class ValueBindings {
         bind(SkipRecord.class, JsonNode.class, SkipRecord::write, SkipRecord::read);
         bind(ReplicaRoster.class, JsonNode.class, RosterJson::write, RosterJson::read);
         bind(Route.class, JsonNode.class, RouteJson::write, RouteJson::read);
+        bind(Duration.class, Long.class, Duration::toMillis, Duration::ofMillis);
+        bind(ClusterFacts.class, Bytes.class, FactsCodec::encode, FactsCodec::decode);
+        bind(SurvivingReplica.class, SurvivorForm.class, SurvivorForm::of, SurvivorForm::value);
+        module.addAbstractTypeMapping(Set.class, LinkedHashSet.class);
         module.addKeyDeserializer(PeerId.class, new KeyDeserializer() {
             @Override
             public PeerId deserializeKey(String key, DeserializationContext context) {

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
@@ -29,13 +28,12 @@ public record MetadataRepair(MetadataShard metadata) {
      * Records the nodes and the shards. The metadata shard's own record comes last: until it has the new generation, the chunks of
      * unknown shards are not collected ({@link MetadataShard#groups}).
      */
-    public void adopt(JsonNode arguments) {
-        RecoveryProtocol.list(arguments.path("nodes"), DescriptorJson::readPeer).forEach(this::adoptNode);
-        RecoveryProtocol.list(arguments.path("shards"), shard -> shard).stream()
-                .sorted(Comparator.comparing(
-                        shard -> shard.path("shard").asText().equals(MetadataShard.ID.value())))
+    public void adopt(RecoveryProtocol.Adoption request) {
+        request.nodes().forEach(this::adoptNode);
+        request.shards().stream()
+                .sorted(Comparator.comparing(shard -> shard.descriptor().shard().equals(MetadataShard.ID)))
                 .forEachOrdered(this::adoptShard);
-        RecoveryProtocol.list(arguments.path("skips"), SkipRecord::read).forEach(this::adoptSkip);
+        request.skips().forEach(this::adoptSkip);
         if (metadata.get(CLUSTER_KEY).isEmpty()) {
             put(
                     CLUSTER_KEY,
@@ -67,8 +65,8 @@ public record MetadataRepair(MetadataShard metadata) {
         }
     }
 
-    private void adoptShard(JsonNode found) {
-        ShardDescriptor shard = DescriptorJson.readDescriptor(found);
+    private void adoptShard(RecoveryProtocol.Served found) {
+        ShardDescriptor shard = found.descriptor();
         String key = ShardRecord.key(shard.shard().value());
         Optional<ObjectNode> before = metadata.get(key);
         Optional<ShardRecord> known = before.map(ShardRecord::read);
@@ -81,9 +79,9 @@ public record MetadataRepair(MetadataShard metadata) {
         if (age > 0 || same.filter(MetadataRepair::isRemoved).isPresent()) {
             return;
         }
-        if (found.has("roster")) {
+        if (found.roster().isPresent()) {
             Optional<ObjectNode> stored = metadata.get(RosterJson.key(shard));
-            ReplicaRoster roster = RosterJson.read(found.get("roster"));
+            ReplicaRoster roster = found.roster().get();
             ReplicaRoster recovered = stored.map(RosterJson::read)
                     .filter(its -> its.version() >= roster.version())
                     .orElse(roster)

@@ -1,16 +1,11 @@
 package io.quorate.statemachine.cluster.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.authority.FactsCodec;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
-import io.quorate.wal.log.Bytes;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
@@ -23,33 +18,15 @@ import java.util.Set;
  * @param settling how long after its restart a running node that it does not know may still take to call it
  */
 public record NodeKnowledge(
-        List<Peer> contacts, Set<PeerId> removed, ClusterFacts facts, List<SkipRecord> skips, Duration settling) {
+        List<Peer> contacts,
+        Set<PeerId> removed,
+        ClusterFacts facts,
+        List<SkipRecord> skips,
+        @JsonProperty("settlingMillis") Duration settling) {
 
     public NodeKnowledge {
         contacts = List.copyOf(contacts);
         removed = Set.copyOf(removed);
         skips = List.copyOf(skips);
-    }
-
-    ObjectNode write() {
-        ObjectNode node = DescriptorJson.object()
-                .put(
-                        "facts",
-                        Base64.getEncoder()
-                                .encodeToString(FactsCodec.encode(facts).toArray()))
-                .put("settlingMillis", settling.toMillis());
-        node.set("contacts", RecoveryProtocol.array(contacts, DescriptorJson::write));
-        node.set("removed", RecoveryProtocol.texts(removed));
-        return node.set("skips", RecoveryProtocol.array(skips, SkipRecord::write));
-    }
-
-    static NodeKnowledge read(JsonNode node) {
-        return new NodeKnowledge(
-                RecoveryProtocol.list(node.path("contacts"), DescriptorJson::readPeer),
-                RecoveryProtocol.peerIds(node.path("removed")),
-                FactsCodec.decode(
-                        Bytes.wrap(Base64.getDecoder().decode(node.path("facts").asText()))),
-                RecoveryProtocol.list(node.path("skips"), SkipRecord::read),
-                Duration.ofMillis(node.path("settlingMillis").asLong()));
     }
 }

@@ -1,11 +1,6 @@
 package io.quorate.statemachine.cluster.recovery;
 
-import static io.quorate.statemachine.cluster.recovery.RecoveryProtocol.array;
-import static io.quorate.statemachine.cluster.recovery.RecoveryProtocol.list;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
@@ -20,27 +15,13 @@ import java.util.Optional;
  * @param shards the next generations with their final members, of which the first bootstraps the group alone
  * @param emptyMetadata whether the metadata's next generation begins empty, because no survivor had it
  */
-public record RecoveryIntent(List<Peer> survivors, List<ShardDescriptor> shards, boolean emptyMetadata) {
+public record RecoveryIntent(
+        List<Peer> survivors,
+        List<ShardDescriptor> shards,
+        @IfSet boolean emptyMetadata) {
     public RecoveryIntent {
         survivors = List.copyOf(survivors);
         shards = List.copyOf(shards);
-    }
-
-    public ObjectNode write() {
-        ObjectNode node = DescriptorJson.object();
-        node.set("survivors", array(survivors, DescriptorJson::write));
-        if (emptyMetadata) {
-            node.put("emptyMetadata", true);
-        }
-        return node.set("shards", array(shards, DescriptorJson::write));
-    }
-
-    /** Reads what {@link #write} gave; a missing node is an empty intent. */
-    public static RecoveryIntent read(JsonNode node) {
-        return new RecoveryIntent(
-                list(node.path("survivors"), DescriptorJson::readPeer),
-                list(node.path("shards"), DescriptorJson::readDescriptor),
-                node.path("emptyMetadata").asBoolean());
     }
 
     /** Returns the peer that is to bootstrap a generation. */

@@ -1,60 +1,95 @@
 package io.quorate.statemachine.cluster.recovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.quorate.statemachine.cluster.metadata.SkipRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
-import java.util.Collection;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ReplicaRoster;
+import io.quorate.wal.log.Lsn;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.StreamSupport;
 
 /** The operations of a recovery, in the order of their use. Each may be repeated. */
+@SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
 public final class RecoveryProtocol {
-    /** {@code {lost: [node]}}: answers with a {@link NodeInventory}. */
-    public static final String INVENTORY = "recovery.inventory";
+    /** Answers with a {@link NodeInventory}. */
+    public static final AdminOperation<Survey, NodeInventory> INVENTORY =
+            read("recovery.inventory", Survey.class, NodeInventory.class, Access.OPERATOR);
 
-    /** {@code {lost: [peer id], intent}}: fences the lost peers, and stores a {@link RecoveryIntent}. */
-    public static final String DECLARE = "recovery.declare";
+    /** Fences the lost peers, and stores a {@link RecoveryIntent}. */
+    public static final AdminOperation<Declaration, Empty> DECLARE =
+            change("recovery.declare", Declaration.class, Empty.class);
 
-    /** {@code {next, others: [address]}}: seals a first state. Answers with {@code lsn}, {@code index} and {@code unused}, unless it is in use. */
-    public static final String SEAL = "recovery.seal";
+    /** Seals a first state. Answers with {@code lsn}, {@code index} and {@code unused}, unless it is in use. */
+    public static final AdminOperation<Step, Sealed> SEAL = change("recovery.seal", Step.class, Sealed.class);
 
-    /** {@code {next, lsn, merged?, index?}}: notes whether the log was merged, sets aside the chunks of lost entries, and counts those {@code files}. */
-    public static final String SET_ASIDE = "recovery.setAside";
+    /** Notes whether the log was merged, sets aside the chunks of lost entries, and counts those {@code files}. */
+    public static final AdminOperation<SetAside, Files> SET_ASIDE =
+            change("recovery.setAside", SetAside.class, Files.class);
 
-    /** {@code {next}}: bootstraps the next generation on the sealed state. */
-    public static final String BEGIN = "recovery.begin";
+    /** Bootstraps the next generation on the sealed state. */
+    public static final AdminOperation<Step, Empty> BEGIN = change("recovery.begin", Step.class, Empty.class);
 
-    /** {@code {nodes: [peer], shards: [descriptor with roster?], skips?}}: see {@link MetadataRepair#adopt}. */
-    public static final String ADOPT = "recovery.adopt";
+    /** See {@link MetadataRepair#adopt}. */
+    public static final AdminOperation<Adoption, Empty> ADOPT = change("recovery.adopt", Adoption.class, Empty.class);
 
-    /** {@code {lost: [peer id], nodes?: [peer]}}: removes the lost nodes from the metadata. */
-    public static final String REMOVE = "recovery.remove";
+    /** Removes the lost nodes from the metadata. */
+    public static final AdminOperation<Declaration, Empty> REMOVE =
+            change("recovery.remove", Declaration.class, Empty.class);
 
-    /** {@code {intent}}: takes the replaced replicas off the node, and forgets that intent. */
-    public static final String FINISH = "recovery.finish";
+    /** Takes the replaced replicas off the node, and forgets that intent. */
+    public static final AdminOperation<Declaration, Empty> FINISH =
+            change("recovery.finish", Declaration.class, Empty.class);
+
+    /** A request that only the peer that it names accepts. */
+    public interface Addressed {
+        Optional<PeerId> peer();
+    }
+
+    public record Survey(boolean dryRun, Set<NodeId> lost, Optional<PeerId> peer) implements Addressed {}
+
+    /** @param nodes the lost peers with their addresses, for their removal */
+    public record Declaration(
+            @OrEmpty String run,
+            Set<PeerId> lost,
+            RecoveryIntent intent,
+            @IfSet List<Peer> nodes,
+            Optional<PeerId> peer)
+            implements Addressed {}
+
+    /** @param others the addresses of the other surviving logs */
+    public record Step(@OrEmpty String run, ShardDescriptor next, Optional<List<String>> others, Optional<PeerId> peer)
+            implements Addressed {}
+
+    public record Sealed(Optional<Lsn> lsn, Optional<Long> index, Optional<Long> unused) {}
+
+    /** @param lsn required, because a default of zero would set all chunks aside */
+    public record SetAside(@JsonUnwrapped Step step, @OrNull Optional<Long> index, Long lsn, Optional<Boolean> merged)
+            implements Addressed {
+        @Override
+        public Optional<PeerId> peer() {
+            return step.peer();
+        }
+    }
+
+    public record Files(int files) {}
+
+    public record Adoption(List<Peer> nodes, List<SkipRecord> skips, List<Served> shards, Optional<PeerId> peer)
+            implements Addressed {}
+
+    public record Served(@JsonUnwrapped ShardDescriptor descriptor, Optional<ReplicaRoster> roster) {}
 
     private RecoveryProtocol() {}
-
-    public static <T> ArrayNode array(Collection<T> values, Function<T, JsonNode> writer) {
-        return JsonNodeFactory.instance
-                .arrayNode()
-                .addAll(values.stream().map(writer).toList());
-    }
-
-    public static ArrayNode texts(Collection<?> values) {
-        return array(values, value -> JsonNodeFactory.instance.textNode(value.toString()));
-    }
-
-    public static <T> List<T> list(JsonNode array, Function<JsonNode, T> reader) {
-        return DescriptorJson.parse(() ->
-                StreamSupport.stream(array.spliterator(), false).map(reader).toList());
-    }
-
-    public static Set<PeerId> peerIds(JsonNode array) {
-        return Set.copyOf(list(array, id -> PeerId.parse(id.asText())));
-    }
 }

@@ -16,6 +16,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.wire.AdminCall;
 import io.quorate.statemachine.wire.AdminReply;
 import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
@@ -98,6 +99,12 @@ public final class AdminClient implements AutoCloseable {
     /** Calls a declared operation, with the same errors. */
     public <Q, R> R call(String address, AdminOperation<Q, R> operation, Q request, Duration timeout) {
         return AdminJson.read(call(address, operation.name(), AdminJson.write(request), timeout), operation.reply());
+    }
+
+    /** Calls a member's node. If another node has its address, the call fails as {@link #UNREACHABLE}. */
+    public <Q, R> R call(Peer peer, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        ObjectNode named = AdminRecipient.name(peer.id().node(), request);
+        return AdminJson.read(call(peer.address(), operation.name(), named, timeout), operation.reply());
     }
 
     private static JsonNode parse(Bytes json, String address) {

@@ -22,41 +22,11 @@ public final class AdminProtocol {
     /** The field that marks a node in a census that is alive, but has refused the caller. */
     public static final String DENIED = "denied";
 
-    /** The argument of {@code shard.close} that gives a committed index at which the node was not a member. */
-    public static final String ABSENT_AT = "absentAt";
-
     /** Name of the error of a replica that applied an entry that all others skip: it knows that, and is parked. */
     public static final String DIVERGED = "DIVERGED";
 
     /** Name of the error with which a change is refused if the shard's members are not the expected ones. */
     public static final String MEMBERS_CHANGED = "MEMBERS_CHANGED";
-
-    /** The operation that checks whether a node can write an archive. */
-    public static final String ARCHIVE_CHECK = "archive.check";
-
-    /** The operation that returns which nodes seem alive to one node. */
-    public static final String MEMBERS = "members";
-
-    /** The operation that tells which entries had no effect. */
-    public static final String LOG_OUTCOMES = "log.outcomes";
-
-    /** The operation that finds where a former primary's log left that of its successor. */
-    public static final String SHARD_FORK = "shard.fork";
-
-    /** The operation that asks a node whether it has the engine of a descriptor, and whether that engine accepts the descriptor. */
-    public static final String ENGINE_CHECK = "engine.check";
-
-    /** The operation by which the metadata shard's leader changes the replicas of a gossip shard. */
-    public static final String ROSTER_CHANGE = "roster.change";
-
-    /** The operation that tells a replica of a gossip shard of such a change. */
-    public static final String ROSTER_PUT = "roster.put";
-
-    /** The operation by which a replica of a gossip shard passes its writes on before it is removed. */
-    public static final String HAND_OVER = "roster.handOver";
-
-    /** {@code {descriptor's fields, peer, joinedBefore}}: deletes a gossip replica that an earlier version of the roster added. */
-    public static final String ROSTER_DROP = "roster.drop";
 
     /** Returns the refusal of whatever needs a leader or a total order. */
     public static AdminException needsLeader(ShardId shard) {

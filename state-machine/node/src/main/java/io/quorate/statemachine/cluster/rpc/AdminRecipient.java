@@ -2,6 +2,7 @@ package io.quorate.statemachine.cluster.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import java.util.Set;
@@ -15,9 +16,9 @@ public final class AdminRecipient {
 
     private AdminRecipient() {}
 
-    /** Returns a copy of the arguments that any other node refuses. */
-    public static ObjectNode name(NodeId node, ObjectNode arguments) {
-        return arguments.deepCopy().put(FIELD, node.value());
+    /** Returns a request's JSON in a form that any other node refuses. */
+    public static ObjectNode name(NodeId node, Object request) {
+        return AdminJson.<ObjectNode>write(request).put(FIELD, node.value());
     }
 
     /** Refuses a call of an older build, which names no node, if it may be meant for any of several. */

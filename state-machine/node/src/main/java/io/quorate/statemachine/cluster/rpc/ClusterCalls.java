@@ -1,5 +1,7 @@
 package io.quorate.statemachine.cluster.rpc;
 
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
@@ -10,6 +12,10 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.protocol.ShardRequest;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -23,6 +29,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.VersionRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,30 +60,6 @@ public final class ClusterCalls implements AutoCloseable {
     /** Name of the error where no node answers at all, and it is not tried any longer. */
     private static final String NO_NODE = "NO_NODE";
 
-    private static final Set<String> READS = Set.of(
-            "hello",
-            AdminProtocol.ARCHIVE_CHECK,
-            "status",
-            "digest",
-            "verify",
-            "query",
-            "versions.survey",
-            "log.tail",
-            AdminProtocol.LOG_OUTCOMES,
-            AdminProtocol.SHARD_FORK,
-            AdminProtocol.ENGINE_CHECK,
-            "objects.list",
-            "snapshot.begin",
-            "snapshot.read",
-            "snapshot.end",
-            "entry.look",
-            "skips.list",
-            "skips.look",
-            AdminProtocol.MEMBERS,
-            "nodes.list",
-            "nodes.standing",
-            "routes.list",
-            "shards.list");
     /** Errors of a change behind which it may have happened. */
     private static final Set<String> UNDECIDED =
             Set.of(AdminClient.NO_ANSWER, "INDETERMINATE", "METADATA_UNAVAILABLE", "BEHIND", "FAILED", "INTERNAL");
@@ -127,17 +110,23 @@ public final class ClusterCalls implements AutoCloseable {
         fence = check;
     }
 
-    public JsonNode call(String address, String operation, ObjectNode arguments, Duration timeout) {
-        boolean change = !READS.contains(operation) && !arguments.path("dryRun").asBoolean(false);
+    public <Q, R> R call(String address, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        return send(address, operation, AdminJson.write(request), timeout);
+    }
+
+    <R> R send(String address, AdminOperation<?, R> operation, ObjectNode arguments, Duration timeout) {
+        boolean change = operation.effect() == AdminOperation.Effect.CHANGE
+                && !arguments.path("dryRun").asBoolean(false);
         if (change) {
             fence.run();
         }
         try {
-            JsonNode answer = client.call(address, operation, binding.addressed(arguments), timeout);
+            JsonNode answer = client.call(address, operation.name(), binding.addressed(arguments), timeout);
             changed = changed || change;
-            return AdminProtocol.FOR_ANY_CLUSTER.contains(operation)
-                    ? binding.checked(address, AdminBinding.clusterIn(answer), answer)
-                    : answer;
+            if (AdminProtocol.FOR_ANY_CLUSTER.contains(operation.name())) {
+                binding.checked(address, AdminBinding.clusterIn(answer), answer);
+            }
+            return AdminJson.read(answer, operation.reply());
         } catch (AdminException e) {
             changed = changed || change && UNDECIDED.contains(e.error());
             throw e;
@@ -145,49 +134,27 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     /** Calls a member's node. If another node has its address, the call fails as {@code UNREACHABLE}. */
-    public JsonNode call(Peer peer, String operation, ObjectNode arguments, Duration timeout) {
-        return call(peer.address(), operation, AdminRecipient.name(peer.id().node(), arguments), timeout);
+    public <Q, R> R call(Peer peer, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        return send(peer.address(), operation, AdminRecipient.name(peer.id().node(), request), timeout);
     }
 
     /** The same for a member that no walk has just found. */
-    public JsonNode callChecked(Peer peer, String operation, ObjectNode arguments, Duration timeout) {
-        return callChecked(
-                peer.address(), operation, AdminRecipient.name(peer.id().node(), arguments), timeout);
+    public <Q, R> R callChecked(Peer peer, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        greet(peer.address(), timeout);
+        return call(peer, operation, request, timeout);
     }
 
     /** Calls a node that no walk has just found. It is greeted first, because older nodes do not check a call's cluster. */
-    public JsonNode callChecked(String address, String operation, ObjectNode arguments, Duration timeout) {
+    public <Q, R> R callChecked(String address, AdminOperation<Q, R> operation, Q request, Duration timeout) {
+        greet(address, timeout);
+        return call(address, operation, request, timeout);
+    }
+
+    void greet(String address, Duration timeout) {
         if (binding.cluster().isEmpty()) {
             cluster();
         }
-        call(address, "hello", none(), timeout);
-        return call(address, operation, arguments, timeout);
-    }
-
-    public <Q, R> R call(String address, AdminOperation<Q, R> operation, Q request, Duration timeout) {
-        return AdminJson.read(call(address, operation.name(), AdminJson.write(request), timeout), operation.reply());
-    }
-
-    public <Q, R> R call(Peer peer, AdminOperation<Q, R> operation, Q request, Duration timeout) {
-        return AdminJson.read(call(peer, operation.name(), AdminJson.write(request), timeout), operation.reply());
-    }
-
-    public <Q, R> R callChecked(String address, AdminOperation<Q, R> operation, Q request, Duration timeout) {
-        return AdminJson.read(
-                callChecked(address, operation.name(), AdminJson.write(request), timeout), operation.reply());
-    }
-
-    public <Q, R> R callChecked(Peer peer, AdminOperation<Q, R> operation, Q request, Duration timeout) {
-        return AdminJson.read(
-                callChecked(peer, operation.name(), AdminJson.write(request), timeout), operation.reply());
-    }
-
-    public <Q, R> R onLeader(ShardId shard, AdminOperation<Q, R> operation, Q request, long deadline) {
-        return AdminJson.read(onLeader(shard, operation.name(), AdminJson.write(request), deadline), operation.reply());
-    }
-
-    public <Q, R> R callLong(Peer peer, AdminOperation<Q, R> operation, Q request, long deadline) {
-        return AdminJson.read(callLong(peer, operation.name(), AdminJson.write(request), deadline), operation.reply());
+        call(address, NodeOps.HELLO, EMPTY, timeout);
     }
 
     /** As {@link AdminClient#sendAs}. */
@@ -259,9 +226,11 @@ public final class ClusterCalls implements AutoCloseable {
         NodeWalk walk = walk();
         walk.find(starts(), (address, status) -> Optional.empty());
         walk.requirePermission();
-        Optional<List<NodeRecord>> nodes = listed(walk, "nodes", NodeRecord[].class);
+        Optional<List<NodeRecord>> nodes =
+                listed(walk, "nodes", NodeOps.LIST, EMPTY).map(NodeOps.Nodes::nodes);
         walk.find(addresses(nodes), (address, status) -> Optional.empty());
-        Optional<List<ShardRecord>> shards = nodes.flatMap(readable -> listed(walk, "shards", ShardRecord[].class));
+        Optional<List<ShardRecord>> shards = nodes.flatMap(readable ->
+                listed(walk, "shards", ShardOps.LIST, ShardOps.Find.ALL).map(ShardOps.Shards::shards));
         List<Census.Silent> silent = new ArrayList<>();
         walk.silent()
                 .forEach((address, failure) -> silent.add(new Census.Silent(
@@ -274,7 +243,7 @@ public final class ClusterCalls implements AutoCloseable {
 
     /** Addresses of all nodes of the cluster's metadata; empty if that cannot be read. */
     private List<String> registered(NodeWalk walk) {
-        return addresses(listed(walk, "nodes", NodeRecord[].class));
+        return addresses(listed(walk, "nodes", NodeOps.LIST, EMPTY).map(NodeOps.Nodes::nodes));
     }
 
     private static List<String> addresses(Optional<List<NodeRecord>> nodes) {
@@ -282,14 +251,13 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     /** A list of the cluster's metadata, by one question to the leader if the walk has met it; empty if it cannot be read. */
-    private <T> Optional<List<T>> listed(NodeWalk walk, String what, Class<T[]> type) {
+    private <Q, R> Optional<R> listed(NodeWalk walk, String what, AdminOperation<Q, R> list, Q request) {
         Optional<ReplicaStatus> metadata = walk.find(List.of(), leaderOf(MetadataShard.ID));
         if (metadata.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(List.of(AdminJson.read(
-                    call(metadata.get().address(), what + ".list", none(), STEP).path(what), type)));
+            return Optional.of(call(metadata.get().address(), list, request, STEP));
         } catch (AdminException unavailable) {
             tell("the cluster's list of " + what + " cannot be read: " + unavailable.getMessage());
             return Optional.empty();
@@ -435,14 +403,14 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     /** What the metadata knows of a shard. */
-    private JsonNode record(NodeWalk walk, ShardId shard) {
+    private ShardRecord record(NodeWalk walk, ShardId shard) {
         ReplicaStatus metadata =
                 walk.find(List.of(), leaderOf(MetadataShard.ID)).orElseThrow(() -> noLeader(shard, walk));
         List<String> names = new ArrayList<>();
-        ObjectNode wanted = none().put("lookingFor", shard.value());
-        for (JsonNode record :
-                call(metadata.address(), "shards.list", wanted, STEP).path("shards")) {
-            String name = record.path("descriptor").path("shard").asText();
+        ShardOps.Find wanted = new ShardOps.Find(Optional.of(shard.value()));
+        for (ShardRecord record :
+                call(metadata.address(), ShardOps.LIST, wanted, STEP).shards()) {
+            String name = record.descriptor().shard().value();
             if (name.equals(shard.value())) {
                 return record;
             }
@@ -459,16 +427,20 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     /** Descriptor of a shard with its present members: by the first member that answers, else by the metadata. */
-    public JsonNode descriptor(ShardId shard) {
+    public ShardDescriptor find(ShardId shard) {
+        return eventually(deadline(), "shard " + shard, () -> descriptor(shard));
+    }
+
+    private ShardDescriptor descriptor(ShardId shard) {
         NodeWalk walk = walk(shard);
         Optional<ReplicaStatus> replica = walk.find(starts(), (address, status) -> newest.replica(status, shard));
         if (replica.isEmpty()) {
             requireCluster(walk);
-            return record(walk, shard).path("descriptor");
+            return record(walk, shard).descriptor();
         }
         ShardDescriptor descriptor = replica.get().descriptor().orElseThrow();
         List<Peer> peers = replica.get().peers();
-        return DescriptorJson.write(peers.isEmpty() ? descriptor : descriptor.withPeers(peers));
+        return peers.isEmpty() ? descriptor : descriptor.withPeers(peers);
     }
 
     /** The same, beginning with its members, too. */
@@ -482,11 +454,9 @@ public final class ClusterCalls implements AutoCloseable {
         return eventually(deadline, "leader of shard " + shard, () -> locateLeader(shard, List.of()));
     }
 
-    public void register(Peer peer, JsonNode hello, long deadline) {
+    public void register(Peer peer, VersionRange levels, long deadline) {
         progress.accept("node " + peer.id().node() + " at " + peer.address());
-        ObjectNode node = none().put("peer", peer.id().toString()).put("address", peer.address());
-        node.set("featureLevels", hello.path("featureLevels"));
-        onLeader(MetadataShard.ID, "nodes.register", node, deadline);
+        onLeader(MetadataShard.ID, NodeOps.REGISTER, new NodeOps.Register(peer.id(), peer.address(), levels), deadline);
     }
 
     /** A shard's status on one node; empty if it is not served there, or nobody answers. */
@@ -536,11 +506,28 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     /** Calls an operation on a shard's leader, and again on the next one if it moved. */
-    public JsonNode onLeader(ShardId shard, String operation, ObjectNode arguments, long deadline) {
+    public <Q, R> R onLeader(ShardId shard, AdminOperation<Q, R> operation, Q request, long deadline) {
         return eventually(deadline, "'" + operation + "' on the leader of " + shard, () -> {
             ReplicaStatus leader = locateLeader(shard, List.of());
-            return call(leader.address(), operation, arguments, remaining(deadline));
+            return call(leader.address(), operation, request, remaining(deadline));
         });
+    }
+
+    public <Q extends ShardRequest, R> R onLeader(AdminOperation<Q, R> operation, Q request) {
+        return onLeader(request.shard(), operation, request, deadline());
+    }
+
+    public <Q, R> R onMetadata(AdminOperation<Q, R> operation, Q request) {
+        return onLeader(MetadataShard.ID, operation, request, deadline());
+    }
+
+    public List<NodeRecord> nodes(long deadline) {
+        return onLeader(MetadataShard.ID, NodeOps.LIST, EMPTY, deadline).nodes();
+    }
+
+    public List<ShardRecord> shards(long deadline) {
+        return onLeader(MetadataShard.ID, ShardOps.LIST, ShardOps.Find.ALL, deadline)
+                .shards();
     }
 
     /** How long a node may be asked to wait by one call: who has more patience calls again. */
@@ -568,8 +555,8 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     /** Calls an operation whose duration grows with a replica's state; {@link #followProgress} lets it outlast the deadline. */
-    public JsonNode callLong(Peer peer, String operation, ObjectNode arguments, long deadline) {
-        LongCall call = new LongCall(this, peer, operation, progress);
+    public <Q, R> R callLong(Peer peer, AdminOperation<Q, R> operation, Q arguments, long deadline) {
+        LongCall<Q, R> call = new LongCall<>(this, peer, operation, progress);
         return followsProgress ? call.whileNodeAnswers(arguments) : call.within(remaining(deadline), arguments);
     }
 
@@ -613,5 +600,13 @@ public final class ClusterCalls implements AutoCloseable {
 
     public List<JsonNode> everybodyAsJson() {
         return everybody().all().stream().<JsonNode>map(AdminJson::write).toList();
+    }
+
+    public JsonNode call(String address, String operation, ObjectNode arguments, Duration timeout) {
+        return call(
+                address,
+                AdminOperation.read(operation, ObjectNode.class, JsonNode.class, Access.STATUS),
+                arguments,
+                timeout);
     }
 }

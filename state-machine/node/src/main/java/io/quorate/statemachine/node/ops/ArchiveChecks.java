@@ -1,10 +1,8 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -17,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -31,13 +30,12 @@ public final class ArchiveChecks {
     private ArchiveChecks() {}
 
     /** On a node, with {@code {place}}: answers {@code {problem?}}. */
-    static JsonNode probe(Function<String, ArchiveStore> archives, JsonNode arguments) {
-        String place = DescriptorJson.text(arguments, "place");
+    static LogOps.Probed probe(Function<String, ArchiveStore> archives, String place) {
         try {
             WriteProbe.check(archives.apply(place));
-            return DescriptorJson.object();
+            return new LogOps.Probed(Optional.empty());
         } catch (IOException | RuntimeException e) {
-            return DescriptorJson.object().put("problem", reason(e));
+            return new LogOps.Probed(Optional.of(reason(e)));
         }
     }
 
@@ -55,17 +53,17 @@ public final class ArchiveChecks {
     /** On the caller's side; see {@link io.quorate.statemachine.node.ClusterAdmin#checkArchive}. */
     public static List<String> askVoters(ClusterCalls calls, ShardId shard, String place) {
         long deadline = calls.deadline();
-        JsonNode leader = calls.leader(shard, deadline);
-        String address = leader.path("address").asText();
+        ReplicaStatus leader = calls.awaitLeader(shard, deadline);
+        String address = leader.address();
         List<String> warnings = new ArrayList<>();
         try {
-            JsonNode answer = calls.call(
-                    address, AdminProtocol.ARCHIVE_CHECK, arguments(place), ClusterCalls.remaining(deadline));
-            if (answer.has("problem")) {
+            LogOps.Probed answer = calls.call(
+                    address, LogOps.CHECK_ARCHIVE, new LogOps.Probe(place), ClusterCalls.remaining(deadline));
+            if (answer.problem().isPresent()) {
                 throw new AdminException(
                         "REFUSED",
                         "the leader of shard " + shard + " at " + address + " cannot write an archive to " + place
-                                + ": " + answer.path("problem").asText());
+                                + ": " + answer.problem().get());
             }
         } catch (AdminException e) {
             if (!e.error().equals("UNKNOWN_OPERATION")) {
@@ -73,7 +71,7 @@ public final class ArchiveChecks {
             }
             warnings.add("the leader at " + address + " is of an older version and did not check " + place);
         }
-        for (Peer peer : ClusterCalls.members(leader)) {
+        for (Peer peer : leader.peers()) {
             if (peer.role() == Role.VOTER && !peer.address().equals(address)) {
                 askFollower(calls, peer, place, warnings);
             }
@@ -84,17 +82,13 @@ public final class ArchiveChecks {
     private static void askFollower(ClusterCalls calls, Peer peer, String place, List<String> warnings) {
         String node = "node " + peer.id().node();
         try {
-            JsonNode answer = calls.call(peer, AdminProtocol.ARCHIVE_CHECK, arguments(place), FOLLOWER_TIMEOUT);
-            if (answer.has("problem")) {
+            LogOps.Probed answer = calls.call(peer, LogOps.CHECK_ARCHIVE, new LogOps.Probe(place), FOLLOWER_TIMEOUT);
+            if (answer.problem().isPresent()) {
                 warnings.add(node + " cannot write to " + place + ", so nothing is archived while it leads: "
-                        + answer.path("problem").asText());
+                        + answer.problem().get());
             }
         } catch (AdminException e) {
             warnings.add(node + " did not check " + place + ": " + e.getMessage());
         }
-    }
-
-    private static ObjectNode arguments(String place) {
-        return ClusterCalls.none().put("place", place);
     }
 }

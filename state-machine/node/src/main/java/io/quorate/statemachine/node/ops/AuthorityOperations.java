@@ -3,8 +3,9 @@ package io.quorate.statemachine.node.ops;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.MetadataFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.NodeAuthority;
 import io.quorate.topology.Generation;
@@ -19,8 +20,11 @@ public final class AuthorityOperations {
     private static final Logger log = LoggerFactory.getLogger(AuthorityOperations.class);
 
     /** The operations that may end a replica's right to serve. Their facts are published before they are answered. */
-    private static final Set<String> FENCING =
-            Set.of("shards.remove", "shards.members", AdminProtocol.ROSTER_CHANGE, RecoveryProtocol.ADOPT);
+    private static final Set<String> FENCING = Set.of(
+            ShardOps.REMOVE.name(),
+            ShardOps.NOTE_MEMBERS.name(),
+            MemberOps.CHANGE_ROSTER.name(),
+            RecoveryProtocol.ADOPT.name());
 
     private record Revision(Generation generation, long lsn) {}
 

@@ -1,20 +1,17 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.metadata.SkipRecord;
+import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
-import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.apply.SkipRefusedException;
 import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.topology.Peer;
+import io.quorate.wal.log.Lsn;
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 /** A node's part in skipping an entry. Blocking. */
@@ -44,52 +41,37 @@ final class EntryOperations {
         };
     }
 
-    private static UUID group(JsonNode arguments) {
-        return DescriptorJson.parse(() -> UUID.fromString(DescriptorJson.text(arguments, "group")));
+    /** Answers with where the replica is parked, if it is, and promises nothing. */
+    static SkipOps.Halt look(ShardHost shards, UUID group) {
+        return halt(shards.parkedEntry(group));
     }
 
-    /** {@code {group}}: answers with where the replica is parked, if it is, and promises nothing. */
-    static JsonNode look(ShardHost shards, JsonNode arguments) {
-        return write(shards.parkedEntry(group(arguments)));
+    private static SkipOps.Halt halt(Optional<HaltedEntry> at) {
+        return new SkipOps.Halt(
+                at.map(HaltedEntry::lsn),
+                at.map(HaltedEntry::index),
+                at.map(HaltedEntry::checksum),
+                at.map(HaltedEntry::held),
+                at.map(HaltedEntry::cause));
     }
 
-    private static ObjectNode write(Optional<HaltedEntry> parked) {
-        ObjectNode answer = DescriptorJson.object();
-        parked.ifPresent(entry -> answer.put("parkedLsn", entry.lsn().value())
-                .put("index", entry.index())
-                .put("checksum", entry.checksum())
-                .put("held", entry.held())
-                .put("cause", entry.cause()));
-        return answer;
+    static SkipOps.Held hold(ShardHost shards, UUID group, SkipMark mark) {
+        return new SkipOps.Held(
+                halt(run(() -> shards.holdEntry(group, mark.lsn(), mark.attempt()))), members(shards, group));
     }
 
-    /** {@code {group, lsn, attempt}}; answers with where the replica is parked, if it is, and with its members. */
-    static JsonNode hold(ShardHost shards, JsonNode arguments) {
-        SkipMark mark = SkipRecord.readMark(arguments);
-        UUID group = group(arguments);
-        return withMembers(write(run(() -> shards.holdEntry(group, mark.lsn(), mark.attempt()))), shards, group);
-    }
-
-    /** {@code {group, lsn, attempt, state, checksum}}; answers with the members of the replica's configuration. */
-    static JsonNode settle(ShardHost shards, JsonNode arguments) {
-        SkipMark mark = SkipRecord.readMark(arguments);
-        UUID group = group(arguments);
-        run(() -> {
+    static SkipOps.Settled settle(ShardHost shards, UUID group, SkipMark mark) {
+        return run(() -> {
             shards.settleEntry(group, mark);
-            return mark;
+            return new SkipOps.Settled(mark.lsn(), members(shards, group));
         });
-        return withMembers(DescriptorJson.object().put("lsn", mark.lsn().value()), shards, group);
     }
 
-    private static ObjectNode withMembers(ObjectNode answer, ShardHost shards, UUID group) {
-        answer.putArray("peers");
-        for (HostedShard shard : shards.all()) {
-            if (shard.descriptor().groupId().equals(group)) {
-                shard.status().peers().forEach(peer -> answer.withArray("/peers")
-                        .add(DescriptorJson.write(peer)));
-            }
-        }
-        return answer;
+    private static List<Peer> members(ShardHost shards, UUID group) {
+        return shards.all().stream()
+                .filter(shard -> shard.descriptor().groupId().equals(group))
+                .flatMap(shard -> shard.status().peers().stream())
+                .toList();
     }
 
     /**
@@ -99,9 +81,7 @@ final class EntryOperations {
      * @param told LSNs of the entries that it was told of
      * @throws AdminException {@code BEHIND} if it must be told first
      */
-    static void checkTold(ShardHost shards, UUID group, JsonNode told) {
-        Set<Long> known = new HashSet<>();
-        told.forEach(lsn -> known.add(lsn.asLong()));
+    static void checkTold(ShardHost shards, UUID group, List<Lsn> told) {
         for (SkipMark mark : shards.entryMarks(group)) {
             if (mark.state() == SkipMark.State.HELD) {
                 throw new AdminException(
@@ -109,8 +89,7 @@ final class EntryOperations {
                         "entry " + mark.lsn() + " is held until it is decided whether all replicas skip it; finish"
                                 + " 'quorate shards skip' first");
             }
-            if (mark.state() == SkipMark.State.SKIPPED
-                    && !known.contains(mark.lsn().value())) {
+            if (mark.state() == SkipMark.State.SKIPPED && !told.contains(mark.lsn())) {
                 throw new AdminException(
                         "BEHIND", "the new member must be told first that entry " + mark.lsn() + " is skipped");
             }

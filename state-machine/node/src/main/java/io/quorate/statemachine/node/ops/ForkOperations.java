@@ -1,8 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.LogFork;
@@ -19,7 +18,7 @@ public final class ForkOperations {
     private ForkOperations() {}
 
     /** Answers {@code {shard}} with {@code common} and {@code doubt?}, on the former primary's leader. */
-    static JsonNode answer(HostedShard shard, StandbyShippers shippers) {
+    static LogOps.Fork answer(HostedShard shard, StandbyShippers shippers) {
         VersionOperations.checkLeads(shard);
         Lsn promotion = shard.shipping()
                 .standing()
@@ -27,9 +26,7 @@ public final class ForkOperations {
                 .orElseThrow(() -> noSuccessor(shard.descriptor().shard()));
         try {
             LogFork fork = shippers.findFork(shard, promotion);
-            return DescriptorJson.object()
-                    .put("common", fork.common().value())
-                    .put("doubt", fork.doubt().orElse(null));
+            return new LogOps.Fork(fork.common(), fork.doubt());
         } catch (ReadUnavailableException e) {
             throw new AdminException("NOT_LEADER", e.getMessage(), e);
         }
@@ -37,11 +34,8 @@ public final class ForkOperations {
 
     public static LogFork ask(ClusterCalls calls, ShardId shard) {
         try {
-            JsonNode answer = calls.onLeader(
-                    shard, AdminProtocol.SHARD_FORK, ClusterCalls.none().put("shard", shard.value()), calls.deadline());
-            return new LogFork(
-                    new Lsn(answer.path("common").asLong()),
-                    Optional.ofNullable(answer.path("doubt").textValue()));
+            LogOps.Fork fork = calls.onLeader(LogOps.FORK, new LogOps.Of(shard));
+            return new LogFork(fork.common(), fork.doubt());
         } catch (AdminException e) {
             if (!e.error().equals("UNKNOWN_OPERATION")) {
                 throw e;
@@ -52,14 +46,13 @@ public final class ForkOperations {
 
     /** A leader of an earlier build cannot compare, so everything that its slots still hold is in doubt. */
     private static LogFork bySlots(ClusterCalls calls, ShardId shard) {
-        JsonNode promotion = calls.leader(shard, calls.deadline()).path("fork");
-        if (!promotion.isNumber()) {
-            throw noSuccessor(shard);
-        }
-        long common = promotion.asLong();
-        for (JsonNode slot : SlotOperations.ask(calls, shard).path("slots")) {
-            if (slot.has("target")) {
-                common = Math.min(common, slot.path("confirmed").asLong());
+        long common = calls.awaitLeader(shard, calls.deadline())
+                .fork()
+                .orElseThrow(() -> noSuccessor(shard))
+                .value();
+        for (SlotInfo slot : SlotOperations.ask(calls, shard)) {
+            if (!slot.target().isEmpty()) {
+                common = Math.min(common, slot.confirmed());
             }
         }
         return new LogFork(new Lsn(common), Optional.of("the shard's leader runs a build that does not compare logs"));

@@ -1,31 +1,27 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.PeerId;
 import io.quorate.wal.membership.Member;
-import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
 import io.quorate.wal.membership.MembershipCounter;
 import io.quorate.wal.membership.MembershipView;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
 
 /** Both ends of the operation that returns a node's {@link MembershipView}. */
 public final class MembersOperations {
     private MembersOperations() {}
 
-    static JsonNode answer(LocalNode node) {
+    static NodeOps.Members answer(LocalNode node) {
         return write(node.membership()
                 .orElseThrow(() -> new AdminException(
                         "REFUSED",
@@ -36,11 +32,11 @@ public final class MembersOperations {
 
     /** Returns the view of the first seed that has one. */
     public static MembershipView ask(ClusterCalls calls, List<String> seeds) {
-        calls.eventually(calls.deadline(), "a node", () -> ClusterCalls.none().put("cluster", calls.cluster()));
+        calls.eventually(calls.deadline(), "a node", calls::cluster);
         List<AdminException> failures = new ArrayList<>();
         for (String seed : seeds) {
             try {
-                return read(calls.callChecked(seed, AdminProtocol.MEMBERS, ClusterCalls.none(), ClusterCalls.STEP));
+                return read(calls.callChecked(seed, NodeOps.MEMBERS, EMPTY, ClusterCalls.STEP));
             } catch (AdminException e) {
                 failures.add(e);
             }
@@ -49,72 +45,51 @@ public final class MembersOperations {
     }
 
     /** Returns the document that nodes send and {@code quorate members --json} prints. */
-    public static ObjectNode write(MembershipView view) {
-        ObjectNode json = DescriptorJson.object()
-                .put("self", view.self().toString())
-                .put("coordinator", view.coordinator().map(PeerId::toString).orElse(null))
-                .put("localHealth", view.localHealth())
-                .put("duplicateOf", view.duplicateOf().orElse(null));
-        ArrayNode members = json.putArray("members");
+    public static NodeOps.Members write(MembershipView view) {
+        List<NodeOps.Seen> members = new ArrayList<>();
         for (MemberStatus status : view.members()) {
-            Member member = status.member();
-            ObjectNode entry = members.addObject()
-                    .put("node", member.id().node().value())
-                    .put("peer", member.id().toString())
-                    .put("address", member.address())
-                    .put("state", member.state().name())
-                    .put("incarnationNumber", member.incarnation());
-            addAll(entry.putArray("suspectedBy"), status.suspectedBy());
-            addAll(entry.putArray("refuted"), status.refuted());
+            Member it = status.member();
+            members.add(new NodeOps.Seen(
+                    it.id().node(),
+                    it.id(),
+                    it.address(),
+                    it.state(),
+                    it.incarnation(),
+                    status.suspectedBy(),
+                    status.refuted()));
         }
-        addAll(json.putArray("unanswered"), view.unanswered());
-        ObjectNode counters = json.putObject("counters");
-        for (MembershipCounter counter : MembershipCounter.values()) {
-            counters.put(name(counter), view.count(counter));
-        }
-        return json;
+        Map<String, Long> counters = new LinkedHashMap<>();
+        List.of(MembershipCounter.values()).forEach(counter -> counters.put(name(counter), view.count(counter)));
+        return new NodeOps.Members(
+                view.self(),
+                view.coordinator(),
+                view.localHealth(),
+                view.duplicateOf(),
+                members,
+                view.unanswered(),
+                counters);
     }
 
-    public static MembershipView read(JsonNode json) {
+    public static MembershipView read(NodeOps.Members reply) {
         Map<MembershipCounter, Long> counters = new EnumMap<>(MembershipCounter.class);
         for (MembershipCounter counter : MembershipCounter.values()) {
-            counters.put(counter, json.path("counters").path(name(counter)).asLong());
+            counters.put(counter, reply.counters().getOrDefault(name(counter), 0L));
         }
         return DescriptorJson.parse(() -> new MembershipView(
-                peer(json.path("self")),
-                list(json.path("members"), MembersOperations::status),
-                json.path("localHealth").asInt(),
-                Optional.ofNullable(json.path("duplicateOf").textValue()),
-                list(json.path("unanswered"), JsonNode::asText),
+                reply.self(),
+                reply.members().stream().map(MembersOperations::status).toList(),
+                reply.localHealth(),
+                reply.duplicateOf(),
+                reply.unanswered(),
                 counters));
     }
 
-    private static MemberStatus status(JsonNode json) {
-        return new MemberStatus(
-                new Member(
-                        peer(json.path("peer")),
-                        json.path("address").asText(),
-                        json.path("incarnationNumber").asLong(),
-                        MemberState.valueOf(json.path("state").asText())),
-                list(json.path("suspectedBy"), MembersOperations::peer),
-                list(json.path("refuted"), MembersOperations::peer));
-    }
-
-    private static PeerId peer(JsonNode json) {
-        return PeerId.parse(json.asText());
+    private static MemberStatus status(NodeOps.Seen seen) {
+        Member member = new Member(seen.peer(), seen.address(), seen.incarnationNumber(), seen.state());
+        return new MemberStatus(member, seen.suspectedBy(), seen.refuted());
     }
 
     private static String name(MembershipCounter counter) {
         return counter.name().toLowerCase(Locale.ROOT);
-    }
-
-    private static void addAll(ArrayNode array, List<?> values) {
-        values.forEach(value -> array.add(value.toString()));
-    }
-
-    private static <T> List<T> list(JsonNode array, Function<JsonNode, T> reader) {
-        List<T> values = new ArrayList<>();
-        array.forEach(value -> values.add(reader.apply(value)));
-        return values;
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node.ops;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Lsn;
@@ -38,7 +39,7 @@ final class MetadataNotes<T extends Record> {
     }
 
     private T decode(JsonNode json) {
-        return RecordJson.decode(json, type);
+        return AdminJson.read(json, type);
     }
 
     Optional<T> get(String name) {
@@ -51,7 +52,7 @@ final class MetadataNotes<T extends Record> {
         Optional<ObjectNode> stored = metadata.get(prefix + name);
         boolean changes = !stored.map(this::decode).equals(wanted);
         if (changes) {
-            metadata.replace(prefix + name, stored, wanted.map(RecordJson::encode));
+            metadata.replace(prefix + name, stored, wanted.map(AdminJson::write));
         }
         return changes;
     }

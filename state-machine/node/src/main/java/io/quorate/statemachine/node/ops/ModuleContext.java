@@ -1,9 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -16,7 +13,6 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** What a serving node offers to a {@link NodeModule}. What the module adds is withdrawn when it stops. Thread-safe. */
 public interface ModuleContext {
@@ -51,31 +47,12 @@ public interface ModuleContext {
     }
 
     /**
-     * Serves an admin operation that changes nothing. The handler may block, and refuses with an {@link AdminException}. Calls that name
-     * another cluster do not reach it, nor do those of callers below the role operator.
+     * Serves an admin operation as it is declared. The handler may block, and refuses with an {@link AdminException}. Calls that name
+     * another cluster do not reach it, nor do those of callers below its role.
      *
      * @throws IllegalStateException if the node serves an operation of this name
      */
-    void serveRead(String operation, UnaryOperator<JsonNode> handler);
-
-    /** As {@link #serveRead}, but the role reader is enough. */
-    void serveToReaders(String operation, UnaryOperator<JsonNode> handler);
-
-    /** As {@link #serveRead}, but each call is written to the audit log. */
-    void serveChange(String operation, UnaryOperator<JsonNode> handler);
-
-    /** Serves a declared operation. */
-    default <Q, R> void serve(AdminOperation<Q, R> operation, Function<Q, R> handler) {
-        UnaryOperator<JsonNode> bound =
-                json -> AdminJson.write(handler.apply(AdminJson.read(json, operation.request())));
-        if (operation.audited()) {
-            serveChange(operation.name(), bound);
-        } else if (operation.role() == AccessRole.READER) {
-            serveToReaders(operation.name(), bound);
-        } else {
-            serveRead(operation.name(), bound);
-        }
-    }
+    <Q, R> void serve(AdminOperation<Q, R> operation, Function<Q, R> handler);
 
     /** Adds the health monitor's view to the node's status. */
     void addToStatus(Supplier<NodeStatus.Monitor> view);

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -146,19 +146,8 @@ public final class ModuleHost {
         }
 
         @Override
-        public void serveRead(String operation, UnaryOperator<JsonNode> handler) {
-            add(() -> operations.add(operation, handler, false));
-        }
-
-        @Override
-        public void serveToReaders(String operation, UnaryOperator<JsonNode> handler) {
-            serveRead(operation, handler);
-            add(() -> operations.roles().openToReaders(operation));
-        }
-
-        @Override
-        public void serveChange(String operation, UnaryOperator<JsonNode> handler) {
-            add(() -> operations.add(operation, handler, true));
+        public <Q, R> void serve(AdminOperation<Q, R> operation, Function<Q, R> handler) {
+            add(() -> operations.serve(operation, handler));
         }
 
         @Override

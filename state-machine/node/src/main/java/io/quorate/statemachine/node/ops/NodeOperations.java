@@ -1,11 +1,12 @@
 package io.quorate.statemachine.node.ops;
 
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
@@ -15,12 +16,19 @@ import io.quorate.statemachine.cluster.controller.NodeRegistry;
 import io.quorate.statemachine.cluster.controller.RosterOperations;
 import io.quorate.statemachine.cluster.controller.RouteOperations;
 import io.quorate.statemachine.cluster.controller.SkipOperations;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
-import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.protocol.ShardRequest;
+import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.rpc.AdminBinding;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminRecipient;
@@ -30,6 +38,7 @@ import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.raft.ApplicationCatalog;
@@ -55,7 +64,6 @@ import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +72,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,14 +91,19 @@ public final class NodeOperations implements AdminHandler {
     private static final int MOST_AUDITED = 4 << 10;
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
+    private record Served(AdminOperation<?, ?> operation, UnaryOperator<JsonNode> handler) {}
+
+    private interface ShardHandler<Q, R> {
+        R apply(HostedShard shard, Q request, Duration timeout);
+    }
+
     private final LocalNode node;
     private final AccessControl access;
-    private final OperationRoles roles;
+
     private final AuthorityOperations authority;
     private final OpenFailures unopened = new OpenFailures(System::nanoTime);
     private final ApplicationCatalog applications;
-    private final Map<String, Function<JsonNode, JsonNode>> reads = new ConcurrentHashMap<>();
-    private final Map<String, Function<JsonNode, JsonNode>> changes = new ConcurrentHashMap<>();
+    private final Map<String, Served> served = new ConcurrentHashMap<>();
     private final StatusOperation status;
 
     public NodeOperations(
@@ -99,116 +114,119 @@ public final class NodeOperations implements AdminHandler {
             AccessControl access) {
         this.node = node;
         this.access = access;
-        this.roles = new OperationRoles(node);
+
         this.authority = new AuthorityOperations(node);
         this.applications = applications;
-        reads.put("hello", arguments -> hello());
         this.status = new StatusOperation(node, unopened, access);
         serve(StatusRequest.STATUS, status::answer);
-        reads.put("digest", this::digest);
-        reads.put("query", this::query);
-        reads.put("versions.survey", arguments -> VersionOperations.survey(shard(arguments)));
-        changes.put(
-                "versions.raise",
-                arguments -> VersionOperations.raise(shard(arguments), arguments, timeout(arguments)));
-        reads.put("slots.list", arguments -> SlotOperations.list(shard(arguments)));
-        changes.put(
-                "slots.change", arguments -> SlotOperations.change(shard(arguments), arguments, timeout(arguments)));
-        reads.put("objects.list", arguments -> ObjectOperations.list(shard(arguments), arguments, timeout(arguments)));
-        changes.put(
-                "objects.change",
-                arguments -> ObjectOperations.change(shard(arguments), arguments, timeout(arguments)));
-        changes.put(
-                "shard.promote",
-                arguments -> StandbyOperations.promote(shard(arguments), arguments, timeout(arguments)));
-        changes.put(
-                "shard.demote", arguments -> StandbyOperations.demote(shard(arguments), arguments, timeout(arguments)));
-        reads.put(AdminProtocol.SHARD_FORK, arguments -> ForkOperations.answer(shard(arguments), shippers));
-        SnapshotOperations snapshots = new SnapshotOperations();
-        reads.put("snapshot.begin", arguments -> snapshots.begin(shard(arguments), timeout(arguments)));
-        reads.put("snapshot.read", snapshots::read);
-        reads.put("snapshot.end", snapshots::end);
-        reads.put("log.tail", arguments -> TailOperations.tail(shard(arguments), arguments));
-        reads.put(AdminProtocol.LOG_OUTCOMES, arguments -> OutcomeOperations.answer(shard(arguments), arguments));
-        reads.put("entry.look", arguments -> EntryOperations.look(shards(), arguments));
-        reads.put("skips.list", arguments -> skips().list(arguments));
-        reads.put("skips.look", arguments -> skips().look(arguments));
-        changes.put("skips.propose", arguments -> skips().propose(arguments));
-        changes.put("skips.conclude", arguments -> skips().conclude(arguments));
-        changes.put("entry.hold", arguments -> EntryOperations.hold(shardsOfMeant(arguments), arguments));
-        changes.put("entry.settle", arguments -> EntryOperations.settle(shardsOfMeant(arguments), arguments));
-        reads.put(AdminProtocol.MEMBERS, arguments -> MembersOperations.answer(node));
-        reads.put("nodes.list", arguments -> nodes().list());
-        reads.put("nodes.standing", arguments -> nodes().standing(arguments));
-        changes.put("nodes.register", arguments -> nodes().register(arguments));
-        changes.put("nodes.place", arguments -> nodes().place(arguments));
-        changes.put("nodes.use", arguments -> nodes().use(arguments));
-        changes.put("nodes.remove", arguments -> nodes().remove(arguments));
-        changes.put("node.dismiss", this::dismiss);
-        reads.put("routes.list", arguments -> RouteOperations.list(new MetadataShard(metadata())));
-        changes.put("routes.change", arguments -> RouteOperations.change(new MetadataShard(metadata()), arguments));
-        reads.put("shards.list", arguments -> cluster().listShards(arguments));
-        changes.put("cluster.join", this::joinCluster);
-        changes.put("cluster.seed", arguments -> cluster().seed(arguments));
-        changes.put("shards.create", arguments -> cluster().createShard(arguments));
-        changes.put("shards.remove", arguments -> cluster().removeShard(arguments));
-        changes.put("shards.members", arguments -> cluster().noteMembers(arguments));
-        changes.put("shards.touch", arguments -> cluster().touchShard(arguments));
-        changes.put("shards.choose", arguments -> PreloadOperations.choose(new MetadataShard(metadata()), arguments));
-        changes.put("preload.begin", arguments -> preloads.begin(shardsOfMeant(arguments), arguments));
-        changes.put(AdminProtocol.ARCHIVE_CHECK, arguments -> ArchiveChecks.probe(preloads.archives(), arguments));
-        reads.put("preload.look", preloads::look);
-        changes.put("preload.seal", arguments -> PreloadOperations.seal(shardsOfMeant(arguments), arguments));
-        reads.put(AdminProtocol.ENGINE_CHECK, this::checkEngine);
-        changes.put("shard.open", this::openShard);
-        changes.put("shard.lead", this::leadShard);
-        changes.put("shard.close", this::closeShard);
-        changes.put("peer.put", this::putPeer);
-        changes.put("peer.remove", this::removePeer);
-        changes.put("leader.transfer", this::transfer);
-        changes.put(
-                AdminProtocol.ROSTER_CHANGE,
-                arguments -> RosterOperations.change(new MetadataShard(metadata()), arguments));
-        ReplicaOperations replicas = new ReplicaOperations(this::shardsOfMeant, this::closeShard);
-        changes.put(AdminProtocol.ROSTER_PUT, arguments -> await("change of replicas", replicas.configure(arguments)));
-        changes.put(
-                AdminProtocol.HAND_OVER,
-                arguments -> await("handover", replicas.handOver(arguments, timeout(arguments))));
-        changes.put(AdminProtocol.ROSTER_DROP, replicas::drop);
-        changes.put("checkpoint", this::checkpoint);
-        reads.put("verify", arguments -> VerifyOperations.answer(shards(), replica(arguments), arguments));
+        serve(NodeOps.HELLO, request -> hello());
+        serve(NodeOps.MEMBERS, request -> MembersOperations.answer(node));
+        serve(NodeOps.JOIN, this::joinCluster);
+        serve(NodeOps.DISMISS, this::dismiss);
+        serve(LogOps.CHECK_ARCHIVE, request -> ArchiveChecks.probe(preloads.archives(), request.place()));
+        serveMetadata();
+        serveReplicas(preloads);
+        serveLogs(shippers);
     }
 
-    private <Q, R> void serve(AdminOperation<Q, R> operation, Function<Q, R> handler) {
+    private void serveMetadata() {
+        serve(NodeOps.LIST, request -> nodes().list());
+        serve(NodeOps.STANDING, request -> nodes().standing(request.peer()));
+        serve(NodeOps.REGISTER, request -> nodes().register(request));
+        serve(NodeOps.PLACE, request -> nodes().place(request));
+        serve(NodeOps.USE, request -> nodes().use(request));
+        serve(NodeOps.REMOVE, request -> nodes().remove(request));
+        serve(ShardOps.SEED, request -> cluster().seed(request));
+        serve(ShardOps.LIST, request -> cluster().listShards(request));
+        serve(ShardOps.CREATE, request -> cluster().createShard(request));
+        serve(ShardOps.REMOVE, request -> cluster().removeShard(request.shard()));
+        serve(ShardOps.TOUCH, request -> cluster().touchShard(request.shard()));
+        serve(ShardOps.NOTE_MEMBERS, request -> cluster().noteMembers(request));
+        serve(
+                ShardOps.CHOOSE,
+                choice -> PreloadOperations.choose(metadata(), choice.descriptor(), choice.firstState()));
+        serve(ShardOps.ROUTES, request -> RouteOperations.list(metadata()));
+        serve(ShardOps.CHANGE_ROUTE, request -> RouteOperations.change(metadata(), request));
+        serve(MemberOps.CHANGE_ROSTER, request -> RosterOperations.change(metadata(), request));
+        serve(SkipOps.LIST, request -> skips().list(request));
+        serve(SkipOps.LOOK, request -> skips().look(request));
+        serve(SkipOps.PROPOSE, request -> skips().propose(request));
+        serve(SkipOps.CONCLUDE, request -> skips().conclude(request));
+    }
+
+    private void serveReplicas(PreloadOperations preloads) {
+        serve(ShardOps.CHECK_ENGINE, this::checkEngine);
+        serve(ShardOps.OPEN, this::openShard);
+        serve(ShardOps.LEAD, this::leadShard);
+        add(ShardOps.CLOSE, (request, call) -> closeShard(request.descriptor(), request.absentAt(), call));
+        serve(ShardOps.PRELOAD, request -> preloads.begin(shardsOfMeant(request.peer()), request));
+        serve(ShardOps.POLL_PRELOAD, preloads::look);
+        serve(ShardOps.SEAL_PRELOAD, load -> PreloadOperations.seal(shardsOfMeant(load.peer()), load.descriptor()));
+        serve(SkipOps.HALTED, request -> EntryOperations.look(shards(), request.group()));
+        serve(SkipOps.HOLD, skip -> EntryOperations.hold(shardsOfMeant(skip.peer()), skip.group(), skip.mark()));
+        serve(SkipOps.SETTLE, skip -> EntryOperations.settle(shardsOfMeant(skip.peer()), skip.group(), skip.mark()));
+        onShard(MemberOps.PUT, this::putPeer);
+        onShard(MemberOps.REMOVE, this::removePeer);
+        onShard(MemberOps.TRANSFER, this::transfer);
+        ReplicaOperations replicas = new ReplicaOperations(this::shardsOfMeant);
+        serve(MemberOps.PUT_ROSTER, request -> await("change of replicas", replicas.configure(request)));
+        add(MemberOps.HAND_OVER, (request, call) -> await("handover", replicas.handOver(request, timeout(call))));
         add(
-                operation.name(),
-                json -> AdminJson.write(handler.apply(AdminJson.read(json, operation.request()))),
-                operation.audited());
+                MemberOps.DROP,
+                (drop, call) -> replicas.drop(drop, () -> closeShard(drop.descriptor(), Optional.empty(), call)));
     }
 
-    /** Adds a module's operation, and returns what removes it. */
-    Runnable add(String operation, Function<JsonNode, JsonNode> handler, boolean audited) {
-        if (reads.containsKey(operation) || changes.containsKey(operation)) {
+    private void serveLogs(StandbyShippers shippers) {
+        add(LogOps.QUERY, (request, call) -> query(request, timeout(call)));
+        add(
+                LogOps.CHECKPOINT,
+                (request, call) ->
+                        new Logged(await("checkpoint", replica(request.shard()).checkpoint(timeout(call)))));
+        serve(LogOps.DIGEST, this::digest);
+        serve(LogOps.VERIFY, request -> VerifyOperations.answer(shards(), replica(request.shard()), request));
+        serve(LogOps.TAIL, request -> TailOperations.tail(shard(request), request));
+        serve(LogOps.OUTCOMES, request -> OutcomeOperations.answer(shard(request), request));
+        serve(LogOps.VERSIONS, request -> VersionOperations.survey(shard(request)));
+        onShard(LogOps.RAISE, VersionOperations::raise);
+        serve(LogOps.SLOTS, request -> new LogOps.Slots(SlotOperations.list(shard(request))));
+        onShard(LogOps.CHANGE_SLOT, SlotOperations::change);
+        onShard(LogOps.OBJECTS, ObjectOperations::list);
+        onShard(LogOps.CHANGE_OBJECT, ObjectOperations::change);
+        onShard(LogOps.PROMOTE, StandbyOperations::promote);
+        onShard(LogOps.DEMOTE, StandbyOperations::demote);
+        serve(LogOps.FORK, request -> ForkOperations.answer(shard(request), shippers));
+        SnapshotOperations snapshots = new SnapshotOperations();
+        onShard(LogOps.BEGIN_SNAPSHOT, (shard, request, timeout) -> snapshots.begin(shard, timeout));
+        serve(LogOps.READ_SNAPSHOT, snapshots::read);
+        serve(LogOps.END_SNAPSHOT, snapshots::end);
+    }
+
+    /** Serves an operation, and returns what withdraws it. */
+    <Q, R> Runnable serve(AdminOperation<Q, R> operation, Function<Q, R> handler) {
+        return add(operation, (request, call) -> handler.apply(request));
+    }
+
+    private <Q extends ShardRequest, R> void onShard(AdminOperation<Q, R> operation, ShardHandler<Q, R> handler) {
+        add(operation, (request, call) -> handler.apply(shard(request), request, timeout(call)));
+    }
+
+    /** The handler also gets the whole call, for the fields that any call may have: its timeout and its recipient. */
+    private <Q, R> Runnable add(AdminOperation<Q, R> operation, BiFunction<Q, JsonNode, R> handler) {
+        UnaryOperator<JsonNode> bound =
+                call -> AdminJson.write(handler.apply(AdminJson.read(call, operation.request()), call));
+        if (served.putIfAbsent(operation.name(), new Served(operation, bound)) != null) {
             throw new IllegalStateException(
                     "node " + node.identity().node() + " serves the operation '" + operation + "' already");
         }
-        Map<String, Function<JsonNode, JsonNode>> table = audited ? changes : reads;
-        table.put(operation, handler);
-        return () -> table.remove(operation);
+        return () -> served.remove(operation.name());
     }
 
     public AuthorityOperations authority() {
         return authority;
     }
 
-    OperationRoles roles() {
-        return roles;
-    }
-
     Set<String> names() {
-        Set<String> names = new TreeSet<>(reads.keySet());
-        names.addAll(changes.keySet());
-        return names;
+        return new TreeSet<>(served.keySet());
     }
 
     @Override
@@ -219,8 +237,7 @@ public final class NodeOperations implements AdminHandler {
 
     @Override
     public CompletableFuture<Bytes> callAs(Caller caller, String operation, Bytes json) {
-        Function<JsonNode, JsonNode> change = changes.get(operation);
-        Function<JsonNode, JsonNode> run = change != null ? change : reads.get(operation);
+        Served run = served.get(operation);
         if (run == null) {
             return CompletableFuture.failedFuture(new AdminException(
                     "UNKNOWN_OPERATION", "no operation '" + operation + "' on this node; is it of an older version?"));
@@ -229,7 +246,7 @@ public final class NodeOperations implements AdminHandler {
             JsonNode arguments = JSON.readTree(json.utf8());
             boolean operator = caller.has(AccessRole.OPERATOR);
             if (!operator) {
-                access.require(caller, roles.needed(operation, arguments), "'" + operation + "'");
+                access.require(caller, roleFor(run.operation(), arguments), "'" + operation + "'");
             }
             if (!AdminProtocol.FOR_ANY_CLUSTER.contains(operation)) {
                 AdminBinding.clusterIn(arguments).ifPresent(this::checkCluster);
@@ -238,11 +255,13 @@ public final class NodeOperations implements AdminHandler {
             node.host()
                     .ifPresent(host -> AdminSender.check(
                             arguments, host.authority().facts().lost()));
-            if (change != null && operator) { // A writer only confirms slots, and could flood the log with that.
+            if (run.operation().audited()
+                    && operator) { // A writer only confirms slots, and could flood the log with that.
                 access.audit(caller, operation + " " + audited(arguments));
             }
-            return CompletableFuture.completedFuture(Bytes.utf8(
-                    authority.around(operation, () -> run.apply(arguments)).toString()));
+            return CompletableFuture.completedFuture(Bytes.utf8(authority
+                    .around(operation, () -> run.handler().apply(arguments))
+                    .toString()));
         } catch (JsonProcessingException e) {
             return CompletableFuture.failedFuture(new AdminException("INVALID", "arguments are no JSON", e));
         } catch (PermissionDeniedException e) {
@@ -259,6 +278,20 @@ public final class NodeOperations implements AdminHandler {
         }
     }
 
+    private AccessRole roleFor(AdminOperation<?, ?> operation, JsonNode arguments) {
+        if (operation != LogOps.CHANGE_SLOT) {
+            return operation.role(arguments.path("shard").asText());
+        }
+        LogOps.SlotChange change = AdminJson.read(arguments, LogOps.SlotChange.class);
+        return change.role(name -> node
+                .host()
+                .flatMap(host -> host.find(change.shard()))
+                .filter(replica -> replica.ordering() == Ordering.TOTAL)
+                .stream()
+                .flatMap(replica -> replica.slots().stream().map(SlotStatus::slot))
+                .anyMatch(slot -> slot.name().equals(name) && !slot.target().isEmpty()));
+    }
+
     private static String audited(JsonNode arguments) throws JsonProcessingException {
         String text = ON_ONE_LINE.writeValueAsString(arguments);
         return text.length() <= MOST_AUDITED
@@ -266,17 +299,17 @@ public final class NodeOperations implements AdminHandler {
                 : text.substring(0, MOST_AUDITED) + "... (" + text.length() + " characters)";
     }
 
-    private JsonNode hello() {
+    private NodeOps.Hello hello() {
         NodeIdentity self = node.identity();
-        ObjectNode answer = DescriptorJson.object();
-        answer.set("featureLevels", DescriptorJson.write(VersionSupport.FEATURE_LEVELS));
-        node.dismissal().ifPresent(why -> answer.put("dismissed", why));
-        node.startFailure().ifPresent(why -> answer.put(NodeProblems.PROBLEM, why));
-        return answer.put("node", self.node().value())
-                .put("peer", self.peer().toString())
-                .put("address", node.address())
-                .put("run", node.run())
-                .put("cluster", self.cluster().map(ClusterId::toString).orElse(null));
+        return new NodeOps.Hello(
+                VersionSupport.FEATURE_LEVELS,
+                node.dismissal(),
+                node.startFailure(),
+                self.node(),
+                self.peer(),
+                node.address(),
+                Optional.of(node.run()),
+                self.cluster());
     }
 
     private void checkCluster(ClusterId meant) {
@@ -288,9 +321,8 @@ public final class NodeOperations implements AdminHandler {
         }
     }
 
-    private JsonNode joinCluster(JsonNode arguments) {
-        ClusterId cluster = DescriptorJson.parse(() -> ClusterId.parse(DescriptorJson.text(arguments, "cluster")));
-        node.join(cluster);
+    private NodeOps.Hello joinCluster(NodeOps.Join request) {
+        node.join(request.cluster());
         return hello();
     }
 
@@ -309,22 +341,22 @@ public final class NodeOperations implements AdminHandler {
     }
 
     /** {@code {peer}}: the cluster removed this node, which serves nothing. */
-    private JsonNode dismiss(JsonNode arguments) {
-        checkMeant(arguments);
-        List<String> served = shards().all().stream()
+    private NodeOps.Hello dismiss(NodeOps.Dismiss request) {
+        checkMeant(request.peer());
+        List<String> hosted = shards().all().stream()
                 .map(shard -> shard.descriptor().shard().value())
                 .toList();
-        if (!served.isEmpty()) {
-            throw new AdminException("REFUSED", "node " + node.identity().node() + " serves " + served);
+        if (!hosted.isEmpty()) {
+            throw new AdminException("REFUSED", "node " + node.identity().node() + " serves " + hosted);
         }
         node.dismiss(NodeRecord.textOfRemoved(node.identity().peer()));
         return hello();
     }
 
     /** Of those that have the same address one after the other, only one is meant: {@code {peer?}}. */
-    private void checkMeant(JsonNode arguments) {
-        String self = node.identity().peer().toString();
-        String meant = arguments.path("peer").asText(self);
+    private void checkMeant(Optional<PeerId> peer) {
+        PeerId self = node.identity().peer();
+        PeerId meant = peer.orElse(self);
         if (!meant.equals(self)) {
             throw new AdminException(
                     AdminProtocol.EARLIER_LIFE,
@@ -333,77 +365,65 @@ public final class NodeOperations implements AdminHandler {
     }
 
     /** A promise, or what was learned, is of one life of a disk. */
-    private ShardHost shardsOfMeant(JsonNode arguments) {
-        checkMeant(arguments);
+    private ShardHost shardsOfMeant(Optional<PeerId> peer) {
+        checkMeant(peer);
         return shards();
     }
 
-    private HostedShard metadata() {
+    private MetadataShard metadata() {
         return shards().find(MetadataShard.ID)
                 .filter(shard -> shard.status().leads())
+                .map(MetadataShard::new)
                 .orElseThrow(() -> new AdminException("NOT_LEADER", "this node does not lead the metadata shard"));
     }
 
     private ClusterOperations cluster() {
         return new ClusterOperations(
-                new MetadataShard(metadata()),
-                applications,
-                shards().authority().facts());
+                metadata(), applications, shards().authority().facts());
     }
 
     private NodeRegistry nodes() {
-        return new NodeRegistry(new MetadataShard(metadata()));
+        return new NodeRegistry(metadata());
     }
 
     private SkipOperations skips() {
-        return new SkipOperations(new MetadataShard(metadata()));
+        return new SkipOperations(metadata());
     }
 
     /** Returns a replica for an operation that needs a total order. */
-    private HostedShard shard(JsonNode arguments) {
-        HostedShard shard = replica(arguments);
+    private HostedShard shard(ShardRequest request) {
+        HostedShard shard = replica(request.shard());
         if (shard.ordering() == Ordering.PER_ORIGIN) {
             throw AdminProtocol.needsLeader(shard.descriptor().shard());
         }
         return shard;
     }
 
-    private HostedShard replica(JsonNode arguments) {
-        ShardId shard = DescriptorJson.parse(() -> new ShardId(DescriptorJson.text(arguments, "shard")));
+    private HostedShard replica(ShardId shard) {
         return shards().find(shard)
                 .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' on this node"));
     }
 
-    private JsonNode digest(JsonNode arguments) {
-        StateDigest digest = await("digest", replica(arguments).digest());
-        return DescriptorJson.object()
-                .put("lsn", digest.position().lsn().value())
-                .put("index", digest.position().index())
-                .put("sha256", digest.sha256())
-                .put("keys", digest.keys());
+    private Digest digest(LogOps.Of request) {
+        StateDigest digest = await("digest", replica(request.shard()).digest());
+        return new Digest(digest.position().lsn(), digest.position().index(), digest.sha256(), digest.keys());
     }
 
-    /** Asks this replica itself, once it has applied an LSN: {@code {shard, query, atLeastLsn}}, query and answer in base 64. */
-    private JsonNode query(JsonNode arguments) {
-        Bytes query = DescriptorJson.parse(
-                () -> Bytes.wrap(Base64.getDecoder().decode(DescriptorJson.text(arguments, "query"))));
-        Lsn atLeast =
-                DescriptorJson.parse(() -> new Lsn(arguments.path("atLeastLsn").asLong()));
-        QueryResult result = await(
-                "query", replica(arguments).query(query, new ReadConsistency.Session(atLeast), timeout(arguments)));
-        return DescriptorJson.object()
-                .put("lsn", result.applied().value())
-                .put("answer", Base64.getEncoder().encodeToString(result.value().toArray()));
+    /** Asks this replica itself, once it has applied an LSN. */
+    private LogOps.Answer query(LogOps.Query request, Duration timeout) {
+        ReadConsistency atLeast = new ReadConsistency.Session(request.atLeastLsn());
+        QueryResult result = await("query", replica(request.shard()).query(request.query(), atLeast, timeout));
+        return new LogOps.Answer(result.applied(), result.value());
     }
 
     /** A descriptor: refused if this node lacks its engine, or that engine refuses its members or options. */
-    private JsonNode checkEngine(JsonNode arguments) {
+    private Empty checkEngine(ShardDescriptor descriptor) {
         try {
-            shards().checkEngine(DescriptorJson.readDescriptor(arguments));
+            shards().checkEngine(descriptor);
         } catch (IllegalArgumentException e) {
             throw new AdminException("REFUSED", e.getMessage(), e);
         }
-        return DescriptorJson.object();
+        return EMPTY;
     }
 
     /**
@@ -421,16 +441,15 @@ public final class NodeOperations implements AdminHandler {
         }
     }
 
-    /** A descriptor with {@code found} and {@code firstState?}, and with {@code peer?}: whom it is meant for. */
-    private JsonNode openShard(JsonNode arguments) {
-        ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
-        checkMeant(arguments);
+    private ShardOps.Opened openShard(ShardOps.Open request) {
+        ShardDescriptor descriptor = request.descriptor();
+        checkMeant(request.peer());
         try {
-            if (arguments.path("found").asBoolean()) {
-                shards().found(descriptor, ShardRecord.firstStateIn(arguments));
+            if (request.found()) {
+                shards().found(descriptor, request.firstState());
             } else {
                 removeStrayReplica(descriptor);
-                shards().join(descriptor, ShardRecord.firstStateIn(arguments));
+                shards().join(descriptor, request.firstState());
             }
         } catch (IOException | UncheckedIOException | IllegalArgumentException | StateStoreException | LinkageError e) {
             String why = NodeProblems.describe(e);
@@ -442,33 +461,27 @@ public final class NodeOperations implements AdminHandler {
                     e);
         }
         unopened.clear(descriptor.shard());
-        return DescriptorJson.object().put("opened", descriptor.shard().value());
+        return new ShardOps.Opened(descriptor.shard());
     }
 
     /** A descriptor: the first election of this life is begun by this node, at once. A no-op where there has been one. */
-    private JsonNode leadShard(JsonNode arguments) {
-        ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
+    private ShardOps.Campaign leadShard(ShardDescriptor descriptor) {
         shards().leadFirst(descriptor.groupId());
-        return DescriptorJson.object().put("campaigns", descriptor.shard().value());
+        return new ShardOps.Campaign(descriptor.shard());
     }
 
     /** A descriptor: a later life of the shard stays. */
-    private JsonNode closeShard(JsonNode arguments) {
-        AdminRecipient.checkUnambiguous(arguments, shards().addresses().nodesAt(node.address()));
-        ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
+    private ShardOps.Closed closeShard(ShardDescriptor descriptor, Optional<Long> absentAt, JsonNode call) {
+        AdminRecipient.checkUnambiguous(call, shards().addresses().nodesAt(node.address()));
         ShardId shard = descriptor.shard();
-        if (arguments.has(AdminProtocol.ABSENT_AT)) {
-            shards().find(shard)
-                    .ifPresent(replica -> checkNotReadmitted(
-                            replica, arguments.path(AdminProtocol.ABSENT_AT).asLong()));
-        }
+        absentAt.ifPresent(index -> shards().find(shard).ifPresent(replica -> checkNotReadmitted(replica, index)));
         try {
             shards().remove(descriptor);
         } catch (IOException e) {
             throw new AdminException("FAILED", "shard " + shard + " cannot be removed: " + NodeProblems.describe(e), e);
         }
         unopened.clear(shard);
-        return DescriptorJson.object().put("removed", shard.value());
+        return new ShardOps.Closed(shard);
     }
 
     /** A replica that is a member by a configuration after its removal has been added again, and its data is needed. */
@@ -483,51 +496,37 @@ public final class NodeOperations implements AdminHandler {
         }
     }
 
-    /** {@code {shard, peer, told?, expected?, consensus?, consensusOptions?}}, with the LSNs of the skipped entries that the peer was told of. */
-    private JsonNode putPeer(JsonNode arguments) {
-        Peer peer = DescriptorJson.readPeer(arguments.path("peer"));
-        HostedShard shard = shard(arguments);
-        if (!DescriptorJson.readConsensus(arguments).equals(shard.descriptor().consensus())) {
+    private Peer putPeer(HostedShard shard, MemberOps.Put request, Duration timeout) {
+        Peer peer = request.peer();
+        if (!request.engine().equals(shard.descriptor().consensus())) {
             throw new AdminException(
                     "REFUSED",
                     "shard " + shard.descriptor().shard() + " has consensus engine "
                             + shard.descriptor().consensus()
                             + ", which the caller did not name; repeat this with a newer 'quorate' command");
         }
-        EntryOperations.checkTold(shards(), shard.descriptor().groupId(), arguments.path("told"));
-        Duration timeout = timeout(arguments);
+        EntryOperations.checkTold(shards(), shard.descriptor().groupId(), request.told());
         await(
                 "change of members",
-                ExpectedMembers.read(arguments, shard.descriptor())
+                ExpectedMembers.check(request.expected(), shard.descriptor())
                         .map(expected -> shard.membership().put(peer, expected, timeout))
                         .orElseGet(() -> shard.membership().put(peer, timeout)));
-        return DescriptorJson.write(peer);
+        return peer;
     }
 
-    private JsonNode removePeer(JsonNode arguments) {
-        PeerId peer = DescriptorJson.parse(() -> PeerId.parse(DescriptorJson.text(arguments, "peer")));
-        HostedShard shard = shard(arguments);
-        Duration timeout = timeout(arguments);
+    private MemberOps.Removed removePeer(HostedShard shard, MemberOps.Remove request, Duration timeout) {
+        PeerId peer = request.peer();
         await(
                 "removal",
-                ExpectedMembers.read(arguments, shard.descriptor())
+                ExpectedMembers.check(request.expected(), shard.descriptor())
                         .map(expected -> shard.membership().remove(peer, expected, timeout))
                         .orElseGet(() -> shard.membership().remove(peer, timeout)));
-        return DescriptorJson.object().put("removed", peer.toString());
+        return new MemberOps.Removed(peer);
     }
 
-    private JsonNode transfer(JsonNode arguments) {
-        PeerId target = DescriptorJson.parse(() -> PeerId.parse(DescriptorJson.text(arguments, "target")));
-        await("transfer", shard(arguments).membership().transferLeadership(target, timeout(arguments)));
-        return DescriptorJson.object().put("leader", target.toString());
-    }
-
-    private JsonNode checkpoint(JsonNode arguments) {
-        return DescriptorJson.object()
-                .put(
-                        "lsn",
-                        await("checkpoint", replica(arguments).checkpoint(timeout(arguments)))
-                                .value());
+    private MemberOps.Leader transfer(HostedShard shard, MemberOps.Transfer request, Duration timeout) {
+        await("transfer", shard.membership().transferLeadership(request.target(), timeout));
+        return new MemberOps.Leader(request.target());
     }
 
     static Duration timeout(JsonNode arguments) {

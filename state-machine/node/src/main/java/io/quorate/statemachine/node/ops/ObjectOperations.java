@@ -1,13 +1,11 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.ObjectJson;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.stripe.ColdSegment;
@@ -17,6 +15,7 @@ import io.quorate.wal.stripe.StripeCommand.Delete;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
@@ -27,44 +26,36 @@ final class ObjectOperations {
     private ObjectOperations() {}
 
     /**
-     * Everything that was committed before is in it: {@code {shard, group, name?, orStandby?}}; with a name that one alone, if it is published. A
+     * Everything that was committed before is in it; with a name that one alone, if it is published. A
      * standby answers only with {@code orStandby}: it may have been promoted without this replica's knowledge, so no chunk may be removed by its word.
      */
-    static JsonNode list(HostedShard shard, JsonNode arguments, Duration timeout) {
-        checkGroup(shard, arguments);
+    static LogOps.Pieces list(HostedShard shard, LogOps.ObjectQuery request, Duration timeout) {
+        checkGroup(shard, request.group());
         try {
-            if (!arguments.path("orStandby").asBoolean()
-                    || !shard.shipping().standing().standby()) {
+            if (!request.orStandby() || !shard.shipping().standing().standby()) {
                 shard.readBarrier(ReadConsistency.LINEARIZABLE, timeout).join();
             }
         } catch (CompletionException e) {
             throw new AdminException("NOT_LEADER", e.getCause().getMessage(), e);
         }
         Listing objects = shard.objects();
-        if (arguments.has("name")) {
+        if (request.name().isPresent()) {
             List<StripedObject> found =
-                    objects.find(arguments.path("name").asText()).stream().toList();
+                    objects.find(request.name().get()).stream().toList();
             objects = new Listing(found, List.of(), objects.tiering());
         }
         Bytes all = objects.encode();
-        ObjectNode answer = DescriptorJson.object();
-        answer.putArray("objects");
+        List<Bytes> pieces = new ArrayList<>();
         for (int at = 0; at < all.length(); at += PIECE_BYTES) { // readers of JSON refuse very long texts
-            answer.withArray("/objects").add(ObjectJson.text(all.slice(at, Math.min(PIECE_BYTES, all.length() - at))));
+            pieces.add(all.slice(at, Math.min(PIECE_BYTES, all.length() - at)));
         }
-        return answer;
+        return new LogOps.Pieces(pieces);
     }
 
-    /** {@code {shard, group, command}}, the last one in base 64. */
-    static JsonNode change(HostedShard shard, JsonNode arguments, Duration timeout) {
+    static Logged change(HostedShard shard, LogOps.ObjectChange request, Duration timeout) {
         VersionOperations.checkLeads(shard);
-        checkGroup(shard, arguments);
-        StripeCommand command;
-        try {
-            command = StripeCommand.decode(ObjectJson.bytes(arguments.path("command")));
-        } catch (CorruptFormatException | IllegalArgumentException e) {
-            throw new AdminException("INVALID", e.getMessage(), e);
-        }
+        checkGroup(shard, request.group());
+        StripeCommand command = DescriptorJson.parse(() -> StripeCommand.decode(request.command()));
         if (isOfLog(command, shard.objects())) {
             throw new AdminException(
                     "REFUSED",
@@ -73,7 +64,7 @@ final class ObjectOperations {
         }
         long lsn = VersionOperations.committed(
                 shard.changeObject(command, timeout).join(), "object " + command.name() + " was changed");
-        return DescriptorJson.object().put("lsn", lsn);
+        return new Logged(new Lsn(lsn));
     }
 
     /** What readers of the log need is neither made nor removed by hand; it may be rebuilt and converted, and that may be given up. */
@@ -88,9 +79,8 @@ final class ObjectOperations {
     }
 
     /** A later life of a shard has objects of its own: who still means the earlier one changes nothing. */
-    private static void checkGroup(HostedShard shard, JsonNode arguments) {
-        String group = shard.descriptor().groupId().toString();
-        if (!arguments.path("group").asText().equals(group)) {
+    private static void checkGroup(HostedShard shard, String group) {
+        if (!group.equals(shard.descriptor().groupId().toString())) {
             throw new AdminException(
                     "REFUSED",
                     "shard " + shard.descriptor().shard()

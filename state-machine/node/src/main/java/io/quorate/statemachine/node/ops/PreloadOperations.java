@@ -1,10 +1,13 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.ArchiveReading;
@@ -13,7 +16,6 @@ import io.quorate.statemachine.ship.ArchiveReading.Stage;
 import io.quorate.statemachine.ship.ArchiveRestore.Until;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.archive.ArchiveStore;
-import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -44,16 +46,11 @@ public final class PreloadOperations {
      * On a member, with {@code {place?, attempt, manifest, lsn, millis}}: what is shipped to this shard is applied from now on, and the member tries to
      * read the archive by itself, if that has a place, instead of an earlier attempt.
      */
-    JsonNode begin(ShardHost host, JsonNode arguments) {
-        ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
-        Optional<String> place = Optional.ofNullable(arguments.path("place").textValue());
+    Empty begin(ShardHost host, ShardOps.Preload request) {
+        ShardDescriptor descriptor = request.descriptor();
+        Optional<String> place = request.place();
         Order order = DescriptorJson.parse(() -> new Order(
-                DescriptorJson.text(arguments, "attempt"),
-                descriptor.shard(),
-                DescriptorJson.text(arguments, "manifest"),
-                new Until(
-                        new Lsn(arguments.path("lsn").asLong()),
-                        arguments.path("millis").asLong())));
+                request.attempt(), descriptor.shard(), request.manifest(), new Until(request.lsn(), request.millis())));
         try {
             host.preload(descriptor);
         } catch (IOException | IllegalArgumentException e) {
@@ -61,36 +58,31 @@ public final class PreloadOperations {
         }
         readings.compute(descriptor.groupId(), (group, before) -> {
             Optional.ofNullable(before).ifPresent(ArchiveReading::cancel);
-            return place.map(where -> new ArchiveReading(order, () -> archives.apply(where), request -> host.preloads()
-                            .take(group, request)))
+            return place.map(where -> new ArchiveReading(order, () -> archives.apply(where), part -> host.preloads()
+                            .take(group, part)))
                     .orElse(null);
         });
-        return DescriptorJson.object();
+        return EMPTY;
     }
 
     /** On a member, with {@code {attempt}}: how far its reading is, as {@code {stage, applied, bytes}}; waits up to a second for its end. */
-    JsonNode look(JsonNode arguments) {
-        UUID group = DescriptorJson.readDescriptor(arguments).groupId();
+    ShardOps.Loaded look(ShardOps.Preload request) {
+        UUID group = request.descriptor().groupId();
         ArchiveReading reading = readings.get(group);
-        if (reading == null || !reading.order().attempt().equals(DescriptorJson.text(arguments, "attempt"))) {
-            return DescriptorJson.object().put("stage", Stage.GIVEN_UP.name());
+        if (reading == null || !reading.order().attempt().equals(request.attempt())) {
+            return new ShardOps.Loaded(Stage.GIVEN_UP, Optional.empty(), Optional.empty());
         }
         Stage stage = reading.await(LOOK);
         if (stage != Stage.READING) {
             readings.remove(group, reading);
         }
-        return DescriptorJson.object()
-                .put("stage", stage.name())
-                .put("applied", reading.applied())
-                .put("bytes", reading.bytes());
+        return new ShardOps.Loaded(stage, Optional.of(reading.applied()), Optional.of(reading.bytes()));
     }
 
     /** On a member: makes that durable, and answers with its fingerprint. */
-    static JsonNode seal(ShardHost host, JsonNode arguments) {
-        ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
+    static ShardOps.Sealed seal(ShardHost host, ShardDescriptor descriptor) {
         try {
-            return DescriptorJson.object()
-                    .put(ShardRecord.FIRST_STATE, host.preloads().seal(descriptor));
+            return new ShardOps.Sealed(host.preloads().seal(descriptor));
         } catch (IOException e) {
             throw failed(descriptor, e);
         }
@@ -102,9 +94,7 @@ public final class PreloadOperations {
     }
 
     /** On the metadata's leader, with the fingerprint that all members answered: the shard is founded on that state, and never on another. */
-    public static JsonNode choose(MetadataShard metadata, JsonNode arguments) {
-        ShardDescriptor descriptor = DescriptorJson.readDescriptor(arguments);
-        String fingerprint = DescriptorJson.text(arguments, ShardRecord.FIRST_STATE);
+    public static Empty choose(MetadataShard metadata, ShardDescriptor descriptor, String fingerprint) {
         Optional<ObjectNode> before =
                 metadata.get(ShardRecord.key(descriptor.shard().value()));
         ShardRecord record = before.map(ShardRecord::read)
@@ -117,6 +107,6 @@ public final class PreloadOperations {
             metadata.replace(
                     record.key(), before, Optional.of(record.on(fingerprint).write()));
         }
-        return DescriptorJson.object();
+        return EMPTY;
     }
 }

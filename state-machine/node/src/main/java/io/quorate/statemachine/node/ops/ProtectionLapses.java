@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
 import io.quorate.statemachine.host.HostedShard;
@@ -23,7 +24,8 @@ import java.util.Optional;
  * follows its successor, so the end of its archive is noted in the metadata, under {@code ended-archive/SHARD}. Thread-safe.
  */
 public final class ProtectionLapses {
-    private static final String NOTE = "archive.ended";
+    public static final AdminOperation<EndedArchive, Noted> NOTE =
+            AdminOperation.change("archive.ended", EndedArchive.class, Noted.class);
 
     /** @param place where the shard was archived; empty to withdraw the note */
     public record EndedArchive(String shard, String place) {
@@ -42,10 +44,7 @@ public final class ProtectionLapses {
         /** Stores or withdraws this note, and returns whether that changed it. A leader of an earlier build keeps no notes. */
         public boolean send(ClusterCalls calls) {
             try {
-                return RecordJson.decode(
-                                calls.onLeader(ShardId.METADATA, NOTE, RecordJson.encode(this), calls.deadline()),
-                                Noted.class)
-                        .changed();
+                return calls.onMetadata(NOTE, this).changed();
             } catch (AdminException e) {
                 if (!e.error().equals("UNKNOWN_OPERATION")) {
                     throw e;
@@ -67,7 +66,7 @@ public final class ProtectionLapses {
     }
 
     public void addTo(NodeOperations operations) {
-        operations.add(NOTE, json -> RecordJson.encode(note(RecordJson.decode(json, EndedArchive.class))), true);
+        operations.serve(NOTE, this::note);
         operations.status().lapses = this::find;
     }
 

@@ -1,15 +1,18 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.recovery.MetadataRepair;
 import io.quorate.statemachine.cluster.recovery.NodeInventory;
 import io.quorate.statemachine.cluster.recovery.NodeKnowledge;
@@ -31,7 +34,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -48,8 +50,8 @@ public final class RecoveryOperations implements NodeModule {
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
     @FunctionalInterface
-    private interface Handler {
-        void run(JsonNode arguments, ObjectNode answer) throws IOException;
+    private interface Handler<Q, R> {
+        R run(Q request) throws IOException;
     }
 
     private final NodeChunks chunks;
@@ -71,26 +73,20 @@ public final class RecoveryOperations implements NodeModule {
         boolean restarted = node.shards().addresses().peers().size() > 1
                 || !node.shards().all().isEmpty();
         settledAtNanos = System.nanoTime() + (restarted ? SETTLING.toNanos() : 0);
-        node.serveRead(RecoveryProtocol.INVENTORY, arguments -> run(this::inventory, arguments));
-        Map.<String, Handler>of(
-                        RecoveryProtocol.DECLARE,
-                        (arguments, answer) -> declare(arguments),
-                        RecoveryProtocol.SEAL,
-                        this::seal,
-                        RecoveryProtocol.SET_ASIDE,
-                        this::setAside,
-                        RecoveryProtocol.BEGIN,
-                        (arguments, answer) -> begin(arguments),
-                        RecoveryProtocol.ADOPT,
-                        (arguments, answer) -> metadata().adopt(arguments),
-                        RecoveryProtocol.REMOVE,
-                        (arguments, answer) -> metadata()
-                                .remove(
-                                        RecoveryProtocol.peerIds(arguments.path("lost")),
-                                        RecoveryProtocol.list(arguments.path("nodes"), DescriptorJson::readPeer)),
-                        RecoveryProtocol.FINISH,
-                        (arguments, answer) -> finish(arguments))
-                .forEach((name, handler) -> node.serveChange(name, arguments -> run(handler, arguments)));
+        serve(RecoveryProtocol.INVENTORY, this::inventory);
+        serve(RecoveryProtocol.DECLARE, this::declare);
+        serve(RecoveryProtocol.SEAL, this::seal);
+        serve(RecoveryProtocol.SET_ASIDE, this::setAside);
+        serve(RecoveryProtocol.BEGIN, this::begin);
+        serve(RecoveryProtocol.ADOPT, request -> {
+            metadata().adopt(request);
+            return EMPTY;
+        });
+        serve(RecoveryProtocol.REMOVE, request -> {
+            metadata().remove(request.lost(), request.nodes());
+            return EMPTY;
+        });
+        serve(RecoveryProtocol.FINISH, this::finish);
     }
 
     @Override
@@ -98,18 +94,20 @@ public final class RecoveryOperations implements NodeModule {
         // It has no thread, and the node withdraws the operations.
     }
 
-    private JsonNode run(Handler handler, JsonNode arguments) {
-        String self = node.self().toString();
-        if (!arguments.path("peer").asText(self).equals(self)) {
+    private <Q extends RecoveryProtocol.Addressed, R> void serve(
+            AdminOperation<Q, R> operation, Handler<Q, R> handler) {
+        node.serve(operation, request -> run(handler, request));
+    }
+
+    private <Q extends RecoveryProtocol.Addressed, R> R run(Handler<Q, R> handler, Q request) {
+        PeerId self = node.self();
+        PeerId meant = request.peer().orElse(self);
+        if (!meant.equals(self)) {
             throw new AdminException(
-                    AdminProtocol.EARLIER_LIFE,
-                    "the node at " + node.address() + " is " + self + ", not "
-                            + arguments.path("peer").asText());
+                    AdminProtocol.EARLIER_LIFE, "the node at " + node.address() + " is " + self + ", not " + meant);
         }
         try {
-            ObjectNode answer = DescriptorJson.object();
-            handler.run(arguments, answer);
-            return answer;
+            return handler.run(request);
         } catch (AdminException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
@@ -122,17 +120,16 @@ public final class RecoveryOperations implements NodeModule {
     }
 
     private RecoveryIntent intent() throws IOException {
-        return RecoveryIntent.read(JSON.readTree(replicas.file().plan()));
+        return AdminJson.read(JSON.readTree(replicas.file().plan()), RecoveryIntent.class);
     }
 
-    private void inventory(JsonNode arguments, ObjectNode answer) throws IOException {
-        List<String> lost = RecoveryProtocol.list(arguments.path("lost"), JsonNode::asText);
+    private NodeInventory inventory(RecoveryProtocol.Survey request) throws IOException {
         Set<PeerId> fenced = fenced();
         List<SurvivingReplica> all = replicas.replicas();
         NodeKnowledge knowledge = knowledge(all);
         Set<Peer> suspects = Stream.concat(
                         knowledge.contacts().stream(), all.stream().flatMap(replica -> replica.members().stream()))
-                .filter(peer -> lost.contains(peer.id().node().value()) && !fenced.contains(peer.id()))
+                .filter(peer -> request.lost().contains(peer.id().node()) && !fenced.contains(peer.id()))
                 .collect(Collectors.toSet());
         boolean hasMetadata = all.stream()
                 .anyMatch(replica -> replica.shard().shard().equals(MetadataShard.ID) && replica.holdsData());
@@ -143,15 +140,14 @@ public final class RecoveryOperations implements NodeModule {
                                 documents(state, NodeRecord.PREFIX, NodeRecord::read),
                                 documents(state, ShardRecord.PREFIX, ShardRecord::read)))
                 : NodeInventory.Records.NONE;
-        answer.setAll(new NodeInventory(
-                        all,
-                        replicas.rosters(),
-                        records,
-                        fenced,
-                        replicas.reachable(suspects),
-                        intent(),
-                        Optional.of(knowledge))
-                .write());
+        return new NodeInventory(
+                all,
+                replicas.rosters(),
+                records,
+                fenced,
+                replicas.reachable(suspects),
+                intent(),
+                Optional.of(knowledge));
     }
 
     /** A node that joined after a recovery knows of it only from the facts. */
@@ -180,9 +176,9 @@ public final class RecoveryOperations implements NodeModule {
     }
 
     /** Callers visit the survivors in one order, so of two conflicting recoveries at most one is accepted everywhere. */
-    private synchronized void declare(JsonNode arguments) throws IOException {
-        Set<PeerId> lost = RecoveryProtocol.peerIds(arguments.path("lost"));
-        RecoveryIntent wanted = RecoveryIntent.read(arguments.path("intent"));
+    private synchronized Empty declare(RecoveryProtocol.Declaration request) throws IOException {
+        Set<PeerId> lost = request.lost();
+        RecoveryIntent wanted = request.intent();
         RecoveryIntent stored = intent();
         if (lost.contains(node.self())
                 || wanted.survivors().stream().map(Peer::id).anyMatch(fenced()::contains)) {
@@ -198,19 +194,21 @@ public final class RecoveryOperations implements NodeModule {
                                 + " has begun; repeat the command to continue that one");
             }
         }
-        replicas.file().write(lost, wanted.write().toString());
+        replicas.file().write(lost, AdminJson.write(wanted).toString());
         node.shards().authority().learn(ClusterFacts.ofLost(lost));
-        latestRun = Optional.of(arguments.path("run").asText());
+        latestRun = Optional.of(request.run());
+        return EMPTY;
     }
 
-    private synchronized void finish(JsonNode arguments) throws IOException {
-        if (intent().equals(RecoveryIntent.read(arguments.path("intent")))) {
+    private synchronized Empty finish(RecoveryProtocol.Declaration request) throws IOException {
+        if (intent().equals(request.intent())) {
             replicas.finish(intent().shards());
         }
+        return EMPTY;
     }
 
-    private ShardDescriptor declared(JsonNode arguments, Predicate<PeerId> source) throws IOException {
-        ShardDescriptor next = DescriptorJson.readDescriptor(arguments.path("next"));
+    private ShardDescriptor declared(RecoveryProtocol.Step request, Predicate<PeerId> source) throws IOException {
+        ShardDescriptor next = request.next();
         if (intent().sourceOf(next).filter(source).isEmpty()) {
             throw new AdminException(
                     "REFUSED",
@@ -218,8 +216,7 @@ public final class RecoveryOperations implements NodeModule {
         }
         // An overtaken run could set aside the chunks of a generation that has begun.
         // The metadata has no chunks, and is resumed before the declaration.
-        if (!next.shard().equals(MetadataShard.ID)
-                && !latestRun.equals(Optional.of(arguments.path("run").asText()))) {
+        if (!next.shard().equals(MetadataShard.ID) && !latestRun.equals(Optional.of(request.run()))) {
             throw new AdminException(
                     "REFUSED",
                     "node " + node.self().node()
@@ -228,36 +225,33 @@ public final class RecoveryOperations implements NodeModule {
         return next;
     }
 
-    private ShardDescriptor toBootstrap(JsonNode arguments) throws IOException {
-        return declared(arguments, node.self()::equals)
+    private ShardDescriptor toBootstrap(RecoveryProtocol.Step request) throws IOException {
+        return declared(request, node.self()::equals)
                 .withPeers(List.of(new Peer(node.self(), node.address(), Role.VOTER)));
     }
 
-    private synchronized void begin(JsonNode arguments) throws IOException {
-        ShardDescriptor next = toBootstrap(arguments);
+    private synchronized Empty begin(RecoveryProtocol.Step request) throws IOException {
+        ShardDescriptor next = toBootstrap(request);
         if (intent().beginsEmpty(next)) {
             replicas.beginEmpty(next);
         } else {
             replicas.begin(next);
         }
+        return EMPTY;
     }
 
-    private synchronized void seal(JsonNode arguments, ObjectNode answer) throws IOException {
-        replicas.seal(toBootstrap(arguments), RecoveryProtocol.list(arguments.path("others"), JsonNode::asText))
-                .ifPresent(state -> answer.put("lsn", state.last().value())
-                        .put("index", state.index())
-                        .put("unused", state.unusedEntries()));
+    private synchronized RecoveryProtocol.Sealed seal(RecoveryProtocol.Step request) throws IOException {
+        var state = replicas.seal(toBootstrap(request), request.others().orElse(List.of()));
+        return new RecoveryProtocol.Sealed(
+                state.map(it -> it.last()), state.map(it -> it.index()), state.map(it -> it.unusedEntries()));
     }
 
-    private synchronized void setAside(JsonNode arguments, ObjectNode answer) throws IOException {
-        ShardDescriptor next = declared(arguments, source -> true);
-        if (arguments.path("merged").asBoolean(true)) {
-            JsonNode index = arguments.path("index");
-            replicas.noteMerged(next, index.isNumber() ? OptionalLong.of(index.asLong()) : OptionalLong.empty());
+    private synchronized RecoveryProtocol.Files setAside(RecoveryProtocol.SetAside request) throws IOException {
+        ShardDescriptor next = declared(request.step(), source -> true);
+        if (request.merged().orElse(true)) {
+            replicas.noteMerged(next, request.index().map(OptionalLong::of).orElse(OptionalLong.empty()));
         }
-        answer.put(
-                "files",
-                chunks.setAsideAfter(
-                        next.chunkGroupId(), new Lsn(arguments.path("lsn").asLong(-1)), next.groupId()));
+        return new RecoveryProtocol.Files(
+                chunks.setAsideAfter(next.chunkGroupId(), new Lsn(request.lsn()), next.groupId()));
     }
 }

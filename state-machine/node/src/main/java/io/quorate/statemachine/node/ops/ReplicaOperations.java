@@ -1,12 +1,16 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.metadata.RosterJson;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.engine.ReplicaRoster;
@@ -19,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 
 /** A node's part in changing the replicas of a gossip shard. The lock keeps a replica from being added between a check and a deletion. */
 final class ReplicaOperations {
@@ -27,56 +31,44 @@ final class ReplicaOperations {
     /** Shorter than the timeout of the call. */
     private static final Duration RETIRE_TIMEOUT = Duration.ofSeconds(3);
 
-    private final Function<JsonNode, ShardHost> host;
-    private final UnaryOperator<JsonNode> close;
+    private final Function<Optional<PeerId>, ShardHost> host;
 
-    /**
-     * @param host checks that the arguments are meant for this node
-     * @param close deletes the replica that the arguments describe
-     */
-    ReplicaOperations(Function<JsonNode, ShardHost> host, UnaryOperator<JsonNode> close) {
+    /** @param host checks that a request is meant for this node */
+    ReplicaOperations(Function<Optional<PeerId>, ShardHost> host) {
         this.host = host;
-        this.close = close;
     }
 
-    synchronized CompletableFuture<JsonNode> configure(JsonNode arguments) {
-        return group(arguments)
-                .configure(RosterJson.read(arguments.path("roster")))
-                .thenApply(done -> DescriptorJson.object());
+    synchronized CompletableFuture<Empty> configure(MemberOps.Announce request) {
+        return group(request).configure(request.roster()).thenApply(done -> EMPTY);
     }
 
-    CompletableFuture<JsonNode> handOver(JsonNode arguments, Duration timeout) {
-        return group(arguments)
-                .handOver(RosterJson.read(arguments.path("roster")), timeout)
-                .thenApply(done -> DescriptorJson.object());
+    CompletableFuture<Empty> handOver(MemberOps.Announce request, Duration timeout) {
+        return group(request).handOver(request.roster(), timeout).thenApply(done -> EMPTY);
     }
 
     /** Deletes a removed replica once a member has its writes. If that cannot be confirmed, the replica is set aside. */
-    synchronized JsonNode drop(JsonNode arguments) {
-        Optional<MultiMasterGroup> group = find(arguments);
-        if (group.filter(open ->
-                        open.joinedVersion() >= arguments.path("joinedBefore").asLong())
-                .isPresent()) {
+    synchronized ShardOps.Closed drop(MemberOps.Drop request, Supplier<ShardOps.Closed> close) {
+        ShardDescriptor shard = request.descriptor();
+        Optional<MultiMasterGroup> group =
+                find(request.peer(), shard.shard(), shard.generation().value());
+        if (group.filter(open -> open.joinedVersion() >= request.joinedBefore()).isPresent()) {
             throw new AdminException(AdminProtocol.MEMBERS_CHANGED, "the node has been added to the shard again");
         }
         Optional<String> unconfirmed = group.isPresent()
-                ? retire(group.get(), arguments)
+                ? retire(group.get(), request.roster().or(group.get()::roster))
                 : Optional.of("the replica was closed when it was removed");
         if (unconfirmed.isPresent()) {
             try {
-                host.apply(arguments).setAside(DescriptorJson.readDescriptor(arguments), unconfirmed.get());
+                host.apply(request.peer()).setAside(shard, unconfirmed.get());
             } catch (IOException e) {
                 throw new UncheckedIOException("the removed replica cannot be set aside: " + e.getMessage(), e);
             }
         }
-        return close.apply(arguments);
+        return close.get();
     }
 
     /** Returns why the replica may still have the only copy of a write. The command of release 0.2 sends no roster. */
-    private static Optional<String> retire(MultiMasterGroup group, JsonNode arguments) {
-        Optional<ReplicaRoster> current = Optional.ofNullable(arguments.get("roster"))
-                .map(RosterJson::read)
-                .or(group::roster);
+    private static Optional<String> retire(MultiMasterGroup group, Optional<ReplicaRoster> current) {
         try {
             current.ifPresent(roster -> group.retire(roster, RETIRE_TIMEOUT).join());
             return Optional.empty();
@@ -91,18 +83,16 @@ final class ReplicaOperations {
         }
     }
 
-    private MultiMasterGroup group(JsonNode arguments) {
-        return find(arguments)
+    private MultiMasterGroup group(MemberOps.Announce request) {
+        return find(request.peer(), request.shard(), request.generation())
                 .orElseThrow(() -> new AdminException(
-                        "UNKNOWN_SHARD",
-                        "no such gossip shard '" + DescriptorJson.text(arguments, "shard") + "' on this node"));
+                        "UNKNOWN_SHARD", "no such gossip shard '" + request.shard() + "' on this node"));
     }
 
-    private Optional<MultiMasterGroup> find(JsonNode arguments) {
-        return host.apply(arguments)
-                .find(DescriptorJson.parse(() -> new ShardId(DescriptorJson.text(arguments, "shard"))))
-                .filter(replica -> replica.descriptor().generation().value()
-                        == arguments.path("generation").asLong())
+    private Optional<MultiMasterGroup> find(Optional<PeerId> peer, ShardId shard, long generation) {
+        return host.apply(peer)
+                .find(shard)
+                .filter(replica -> replica.descriptor().generation().value() == generation)
                 .filter(MultiMasterReplica.class::isInstance)
                 .map(replica -> ((MultiMasterReplica) replica).group());
     }

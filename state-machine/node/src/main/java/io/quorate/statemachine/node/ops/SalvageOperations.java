@@ -1,22 +1,19 @@
 package io.quorate.statemachine.node.ops;
 
-import static io.quorate.statemachine.node.ops.RecordJson.decode;
-import static io.quorate.statemachine.node.ops.RecordJson.encode;
-
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -26,13 +23,22 @@ import java.util.stream.Stream;
  * salvage/ID}, so that the status names it after its node was stopped or removed. Thread-safe.
  */
 public final class SalvageOperations {
-    public static final String COPY = "salvage.copy";
-    public static final String HOLDS = "salvage.holds";
-    public static final String READ = "salvage.read";
-    public static final String DISCARD = "salvage.discard";
-    public static final String REPORT = "salvage.report";
-    public static final String LOCATE = "salvage.locate";
-    public static final String FORGET = "salvage.forget";
+    public static final AdminOperation<Copy, SetAsideReplica> COPY =
+            AdminOperation.change("salvage.copy", Copy.class, SetAsideReplica.class);
+    public static final AdminOperation<Request, Request> HOLDS =
+            AdminOperation.read("salvage.holds", Request.class, Request.class, Access.OPERATOR);
+    public static final AdminOperation<Request, Page> READ =
+            AdminOperation.read("salvage.read", Request.class, Page.class, Access.OPERATOR);
+    public static final AdminOperation<Request, Request> DISCARD =
+            AdminOperation.change("salvage.discard", Request.class, Request.class);
+    /** It is not audited, because nodes repeat it periodically. */
+    public static final AdminOperation<Report, Report> REPORT =
+            AdminOperation.read("salvage.report", Report.class, Report.class, Access.OPERATOR);
+
+    public static final AdminOperation<Request, Report> LOCATE =
+            AdminOperation.read("salvage.locate", Request.class, Report.class, Access.OPERATOR);
+    public static final AdminOperation<Request, Request> FORGET =
+            AdminOperation.change("salvage.forget", Request.class, Request.class);
 
     /** The error for an id that is not known. */
     public static final String UNKNOWN = "UNKNOWN_REPLICA";
@@ -50,23 +56,13 @@ public final class SalvageOperations {
     }
 
     /** Asks for a copy of the replica that the node serves. */
-    public record Copy(String shard, String reason) {
-        public Copy {
-            Objects.requireNonNull(shard, "shard");
-            Objects.requireNonNull(reason, "reason");
-        }
-    }
+    public record Copy(ShardId shard, String reason) {}
 
     /** A part of an export, and the size of all of it. */
-    public record Page(String base64, long sizeBytes) {}
+    public record Page(Bytes base64, long sizeBytes) {}
 
     /** A replica and the address of its node. */
-    public record Report(SetAsideReplica replica, String address) {
-        public Report {
-            Objects.requireNonNull(replica, "replica");
-            Objects.requireNonNull(address, "address");
-        }
-    }
+    public record Report(SetAsideReplica replica, String address) {}
 
     private final LocalNode node;
     private final SetAsideDirectory directory;
@@ -81,13 +77,13 @@ public final class SalvageOperations {
     }
 
     public void addTo(NodeOperations operations) {
-        operations.add(COPY, json -> encode(copy(decode(json, Copy.class))), true);
-        operations.add(HOLDS, json -> encode(new Request(held(decode(json, Request.class)), 0)), false);
-        operations.add(READ, json -> encode(read(decode(json, Request.class))), false);
-        operations.add(DISCARD, json -> encode(discard(decode(json, Request.class))), true);
-        operations.add(REPORT, json -> encode(store(decode(json, Report.class))), false);
-        operations.add(LOCATE, json -> encode(locate(decode(json, Request.class))), false);
-        operations.add(FORGET, json -> encode(forget(decode(json, Request.class))), true);
+        operations.serve(COPY, this::copy);
+        operations.serve(HOLDS, request -> new Request(held(request), 0));
+        operations.serve(READ, this::read);
+        operations.serve(DISCARD, this::discard);
+        operations.serve(REPORT, this::store);
+        operations.serve(LOCATE, this::locate);
+        operations.serve(FORGET, this::forget);
         operations.status().setAside = this::known;
     }
 
@@ -105,7 +101,7 @@ public final class SalvageOperations {
     }
 
     private SetAsideReplica copy(Copy request) {
-        ShardId name = DescriptorJson.parse(() -> new ShardId(request.shard()));
+        ShardId name = request.shard();
         Supplier<AdminException> absent =
                 () -> new AdminException("UNKNOWN_SHARD", "no data of shard '" + name + "' on this node");
         ShardHost host = node.host().orElseThrow(absent);
@@ -121,7 +117,7 @@ public final class SalvageOperations {
         try (FileChannel file = FileChannel.open(directory.export(held(request), stores))) {
             byte[] bytes =
                     Channels.newInputStream(file.position(request.offset())).readNBytes(PAGE_BYTES);
-            return new Page(Base64.getEncoder().encodeToString(bytes), file.size());
+            return new Page(Bytes.wrap(bytes), file.size());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

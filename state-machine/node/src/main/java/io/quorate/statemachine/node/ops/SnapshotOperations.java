@@ -1,9 +1,9 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.ObjectJson;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.service.AdminException;
@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.SynchronousQueue;
@@ -38,10 +39,10 @@ final class SnapshotOperations {
 
     private final SecureRandom random = new SecureRandom();
     /** Of those that are under way, by id. */
-    private final Map<Long, SynchronousQueue<JsonNode>> pages = new ConcurrentHashMap<>();
+    private final Map<Long, SynchronousQueue<LogOps.Page>> pages = new ConcurrentHashMap<>();
 
     /** Everything that was committed before is in it. Answers {@code {id}}, for the other operations. */
-    JsonNode begin(HostedShard shard, Duration timeout) {
+    LogOps.Snapshot begin(HostedShard shard, Duration timeout) {
         VersionOperations.checkLeads(shard);
         ShardId name = shard.descriptor().shard();
         if (shard.shipping().standing().standby()) {
@@ -57,7 +58,7 @@ final class SnapshotOperations {
         }
         long id = admit();
         DaemonThreads.named("snapshot-" + name).newThread(() -> copy(shard, id)).start();
-        return DescriptorJson.object().put("id", id);
+        return new LogOps.Snapshot(id);
     }
 
     private synchronized long admit() {
@@ -89,16 +90,16 @@ final class SnapshotOperations {
         }
     }
 
-    private static JsonNode taken(ByteArrayOutputStream page, ShippedState upTo) {
-        ObjectNode answer = DescriptorJson.object().put("bytes", ObjectJson.text(Bytes.wrap(page.toByteArray())));
+    private static LogOps.Page taken(ByteArrayOutputStream page, ShippedState upTo) {
+        Optional<Bytes> bytes = Optional.of(Bytes.wrap(page.toByteArray()));
         page.reset();
-        return upTo.last() ? answer.put("lsn", upTo.copy().lsn().value()) : answer;
+        return new LogOps.Page(bytes, upTo.last() ? Optional.of(upTo.copy().lsn()) : Optional.empty());
     }
 
     /** False if nobody takes it. */
-    private boolean hand(HostedShard shard, long id, JsonNode page) {
+    private boolean hand(HostedShard shard, long id, LogOps.Page page) {
         long deadline = System.nanoTime() + IDLE.toNanos();
-        SynchronousQueue<JsonNode> reader = pages.get(id);
+        SynchronousQueue<LogOps.Page> reader = pages.get(id);
         try {
             while (pages.containsKey(id) && shard.status().leads() && System.nanoTime() - deadline < 0) {
                 if (reader.offer(page, LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -111,12 +112,9 @@ final class SnapshotOperations {
         return false;
     }
 
-    /**
-     * The next page, which is given once: {@code {bytes, lsn?}}, in base 64, with the LSN of the state where it is the last; nothing if it is
-     * not ready yet.
-     */
-    JsonNode read(JsonNode arguments) {
-        SynchronousQueue<JsonNode> queue = pages.get(arguments.path("id").asLong());
+    /** Returns the next page, which is given only once. */
+    LogOps.Page read(LogOps.Snapshot request) {
+        SynchronousQueue<LogOps.Page> queue = pages.get(request.id());
         if (queue == null) {
             throw new AdminException(
                     "FAILED",
@@ -124,8 +122,8 @@ final class SnapshotOperations {
                             + " minutes, or has failed and says why in its log");
         }
         try {
-            JsonNode page = queue.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-            return page == null ? DescriptorJson.object() : page;
+            LogOps.Page page = queue.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            return page == null ? new LogOps.Page(Optional.empty(), Optional.empty()) : page;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AdminException("INTERRUPTED", "its node stops", e);
@@ -133,8 +131,8 @@ final class SnapshotOperations {
     }
 
     /** No more is wanted; may be repeated. */
-    JsonNode end(JsonNode arguments) {
-        pages.remove(arguments.path("id").asLong());
-        return DescriptorJson.object();
+    Empty end(LogOps.Snapshot request) {
+        pages.remove(request.id());
+        return EMPTY;
     }
 }

@@ -1,67 +1,54 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
-import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.stripe.UserFiles;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Optional;
 
 /** Making a primary of a standby, and the reverse; on the shard's leader. Blocking. */
 final class StandbyOperations {
     private StandbyOperations() {}
 
-    /** {@code {shard, besides?}}, the latter for a restored copy. Answers with the first entry of the new life, and, where the primary was heard of, how far that was ({@code primary})
-     * and how long ago ({@code heardMillis}).
-     */
-    static JsonNode promote(HostedShard shard, JsonNode arguments, Duration timeout) {
+    static Switchover promote(HostedShard shard, LogOps.Promote request, Duration timeout) {
         VersionOperations.checkLeads(shard);
         Optional<PrimaryNews> primary = shard.shipping().primary();
         boolean diverged = shard.shipping().standing().diverged();
         long lsn = VersionOperations.committed(
-                shard.shipping()
-                        .promote(arguments.path("besides").asBoolean(), timeout)
-                        .join(),
-                "the standby was promoted");
-        ObjectNode answer = write(shard).put("lsn", lsn).put("diverged", diverged);
-        primary.ifPresent(news -> answer.put("primary", news.lsn().value())
-                .put("heardMillis", news.age().toMillis()));
-        return answer;
+                shard.shipping().promote(request.besides(), timeout).join(), "the standby was promoted");
+        return report(shard, lsn, Optional.of(diverged), primary);
     }
 
     /**
      * {@code {shard, successor?, forGood?}}, with the history of who took its place: it takes no more appends, or never again; what follows it
      * gets the rest. Refused if the successor's log does not go on where this one was, or striped files would be left behind.
      */
-    static JsonNode demote(HostedShard shard, JsonNode arguments, Duration timeout) {
+    static Switchover demote(HostedShard shard, LogOps.Demote request, Duration timeout) {
         VersionOperations.checkLeads(shard);
         if (shard.descriptor().shard().equals(ShardId.METADATA)) {
             throw new AdminException(
                     "REFUSED", "shard meta is the cluster's own; as a standby it would stop all administration");
         }
-        Optional<LogHistory> successor = Optional.ofNullable(
-                        arguments.path("successor").textValue())
-                .map(text -> DescriptorJson.parse(
-                        () -> LogHistory.decode(Bytes.wrap(Base64.getDecoder().decode(text)))));
+        Optional<LogHistory> successor =
+                DescriptorJson.parse(() -> request.successor().map(LogHistory::decode));
         checkHasNoFiles(shard);
-        boolean forGood = successor.isPresent() && arguments.path("forGood").asBoolean();
+        boolean forGood = successor.isPresent() && request.forGood().orElse(false);
         AppendOutcome outcome = (forGood
                         ? shard.shipping().succeed(successor.get(), timeout)
                         : shard.shipping().demote(successor, timeout))
                 .join();
         long lsn = VersionOperations.committed(outcome, "the shard became a standby");
-        return write(shard).put("lsn", lsn);
+        return report(shard, lsn, Optional.empty(), Optional.empty());
     }
 
     /** One that is published just behind this look is not lost either: a standby that has files follows nobody, and is not split. */
@@ -74,23 +61,23 @@ final class StandbyOperations {
         });
     }
 
-    /** How a shard stands to others. */
-    static ObjectNode write(HostedShard shard) {
+    private static Switchover report(
+            HostedShard shard, long lsn, Optional<Boolean> diverged, Optional<PrimaryNews> primary) {
         Standing standing = shard.shipping().standing();
-        ObjectNode answer = DescriptorJson.object();
-        if (standing.guard().restriction() != ShardGuard.Restriction.NONE) {
-            answer.put("guarded", true)
-                    .put(
-                            "fenced",
-                            !standing.standby() && shard.shipping().fencing().isFenced());
-        }
-        return answer.put("standby", standing.standby())
-                .put("copying", standing.copying())
-                .put("life", standing.history().life())
-                .put(
-                        "history",
-                        Base64.getEncoder()
-                                .encodeToString(standing.history().encode().toArray()))
-                .put("fork", standing.fork().map(Lsn::value).orElse(null));
+        boolean guarded = standing.guard().restriction() != ShardGuard.Restriction.NONE;
+        boolean fenced =
+                guarded && !standing.standby() && shard.shipping().fencing().isFenced();
+        return new Switchover(
+                guarded,
+                guarded ? Optional.of(fenced) : Optional.empty(),
+                standing.standby(),
+                standing.copying(),
+                standing.history().life(),
+                standing.history().encode(),
+                standing.fork().map(Lsn::value),
+                lsn,
+                diverged,
+                primary.map(news -> news.lsn().value()),
+                primary.map(news -> news.age().toMillis()));
     }
 }

@@ -7,8 +7,6 @@ import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
-import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -167,10 +165,7 @@ final class StatusOperation {
                 details.map(its -> its.history().encode()),
                 details.flatMap(Standing::fork),
                 host.authority().rule(shard) != Ruling.SERVE,
-                briefLeader
-                        ? List.of(
-                                AdminJson.read(SlotOperations.list(shard).get("slots"), AdminReplies.SlotInfo[].class))
-                        : List.of(),
+                briefLeader ? SlotOperations.list(shard) : List.of(),
                 parts,
                 parts > 0 ? StripeKeeper.missingParts(shard) : 0,
                 "");

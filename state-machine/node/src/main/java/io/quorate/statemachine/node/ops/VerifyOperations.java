@@ -1,10 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
@@ -19,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
@@ -31,21 +29,20 @@ import java.util.function.Consumer;
  * answers {@code {progress}} until it has the {@code {result}}. Blocking.
  */
 public final class VerifyOperations {
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
     private VerifyOperations() {}
 
-    static JsonNode answer(ShardHost host, HostedShard replica, JsonNode arguments) {
+    static LogOps.Verifying answer(ShardHost host, HostedShard replica, LogOps.Verify request) {
         ReplicaComparisons.Verifying running = host.comparisons()
-                .verify(replica.descriptor().groupId(), DescriptorJson.text(arguments, "id"))
+                .verify(replica.descriptor().groupId(), request.id())
                 .orElseThrow(() -> new AdminException("REFUSED", "the replica is stopped, or holds no data"));
         try {
-            return DescriptorJson.object()
-                    .set("result", JSON.valueToTree(running.result().get(1, TimeUnit.SECONDS)));
+            return new LogOps.Verifying(
+                    Optional.empty(), Optional.of(running.result().get(1, TimeUnit.SECONDS)));
         } catch (TimeoutException notYet) {
-            return DescriptorJson.object().put("progress", running.progress().get());
+            return new LogOps.Verifying(Optional.ofNullable(running.progress().get()), Optional.empty());
         } catch (ExecutionException e) {
             throw new AdminException("FAILED", "the comparison failed: " + e.getCause(), e);
         } catch (InterruptedException e) {
@@ -56,22 +53,15 @@ public final class VerifyOperations {
 
     /** Compares all shards that the metadata lists, apart from those that are being created or removed. */
     public static List<ShardVerification> askAll(ClusterCalls calls, Consumer<String> progress) {
-        Map<ShardId, ShardDescriptor> shards = new TreeMap<>(Map.of(ShardId.METADATA, find(calls, ShardId.METADATA)));
-        for (JsonNode record : calls.onLeader(ShardId.METADATA, "shards.list", ClusterCalls.none(), calls.deadline())
-                .path("shards")) {
-            if (record.path("state").asText().equals("ACTIVE")) {
-                ShardDescriptor shard = DescriptorJson.readDescriptor(record.path("descriptor"));
-                shards.putIfAbsent(shard.shard(), shard);
+        Map<ShardId, ShardDescriptor> shards = new TreeMap<>(Map.of(ShardId.METADATA, calls.find(ShardId.METADATA)));
+        for (ShardRecord record : calls.shards(calls.deadline())) {
+            if (record.state() == ShardRecord.State.ACTIVE) {
+                shards.putIfAbsent(record.descriptor().shard(), record.descriptor());
             }
         }
         return shards.values().stream()
                 .map(shard -> ask(calls, shard, progress))
                 .toList();
-    }
-
-    private static ShardDescriptor find(ClusterCalls calls, ShardId shard) {
-        return DescriptorJson.readDescriptor(
-                calls.eventually(calls.deadline(), "shard " + shard, () -> calls.descriptor(shard)));
     }
 
     /** Has the first member that is able to do so compare a shard. That needs no leader. */
@@ -93,17 +83,17 @@ public final class VerifyOperations {
     }
 
     private static ShardVerification askAt(ClusterCalls calls, ShardId shard, Peer peer, Consumer<String> progress) {
-        ObjectNode arguments = ClusterCalls.none()
-                .put("shard", shard.value())
-                .put("id", UUID.randomUUID().toString());
-        JsonNode answer = calls.call(peer, "verify", arguments, CALL_TIMEOUT);
-        for (String told = ""; !answer.has("result"); answer = calls.call(peer, "verify", arguments, CALL_TIMEOUT)) {
-            if (!told.equals(answer.path("progress").asText())) {
-                told = answer.path("progress").asText();
+        LogOps.Verify request = new LogOps.Verify(shard, UUID.randomUUID().toString());
+        LogOps.Verifying answer = calls.call(peer, LogOps.VERIFY, request, CALL_TIMEOUT);
+        for (String told = "";
+                answer.result().isEmpty();
+                answer = calls.call(peer, LogOps.VERIFY, request, CALL_TIMEOUT)) {
+            if (!told.equals(answer.progress().orElse(""))) {
+                told = answer.progress().orElse("");
                 progress.accept(shard + ": " + told);
             }
         }
-        ShardVerification found = JSON.convertValue(answer.get("result"), ShardVerification.class);
+        ShardVerification found = answer.result().get();
         if (found.replicas().isEmpty()) {
             throw new AdminException("REFUSED", "the replica is closed, or waits to be added");
         }

@@ -1,8 +1,9 @@
 package io.quorate.statemachine.node.ops;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.VersionSurvey;
 import io.quorate.statemachine.service.AdminException;
@@ -10,57 +11,43 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /** What a node tells and does about the versions of a shard's log. Blocking. */
 public final class VersionOperations {
     private VersionOperations() {}
 
-    /** What the members support, what is in force and what could be: {@code {shard}}. */
-    static JsonNode survey(HostedShard shard) {
+    /** What the members support, what is in force and what could be. */
+    static Versions survey(HostedShard shard) {
         VersionSurvey survey = shard.surveyVersions().join();
-        ObjectNode answer = DescriptorJson.object();
-        answer.set("versions", DescriptorJson.write(survey.agreed()));
-        answer.set("newest", DescriptorJson.write(survey.newest()));
-        ObjectNode members = answer.putObject("members");
-        survey.support().forEach((peer, can) -> {
-            ObjectNode member = members.putObject(peer.toString());
-            member.set("featureLevels", DescriptorJson.write(can.featureLevels()));
-            member.set("applyVersions", DescriptorJson.write(can.applyVersions()));
-        });
-        ObjectNode silent = answer.putObject("silent");
-        survey.silent().forEach((peer, why) -> silent.put(peer.toString(), why));
-        return answer;
+        return new Versions(survey.agreed(), survey.newest(), survey.support(), survey.silent());
     }
 
     /**
      * Raises the versions on the leader, or only says who stands against it: {@code {shard, featureLevel?, applyVersion?, dryRun?}};
      * what is not given is the newest that all members have.
      */
-    static JsonNode raise(HostedShard shard, JsonNode arguments, Duration timeout) {
+    static Upgrade raise(HostedShard shard, LogOps.Raise request, Duration timeout) {
         checkLeads(shard);
         VersionSurvey survey = shard.surveyVersions().join();
         LogVersions newest = survey.newest();
         LogVersions wanted = DescriptorJson.parse(() -> new LogVersions(
-                arguments.path("featureLevel").asInt(newest.featureLevel()),
-                arguments.path("applyVersion").asInt(newest.applyVersion())));
-        ObjectNode answer = DescriptorJson.object();
-        answer.set("before", DescriptorJson.write(survey.agreed()));
-        answer.set("wanted", DescriptorJson.write(wanted));
-        answer.putArray("objections");
+                request.featureLevel().orElse(newest.featureLevel()),
+                request.applyVersion().orElse(newest.applyVersion())));
         boolean changes = !wanted.equals(survey.agreed());
-        if (changes) {
-            survey.objections(wanted).forEach(answer.withArray("/objections")::add);
+        List<String> objections = changes ? survey.objections(wanted) : List.of();
+        if (request.dryRun().orElse(false)) {
+            return new Upgrade(survey.agreed(), wanted, objections, Optional.empty(), false);
         }
-        boolean dryRun = arguments.path("dryRun").asBoolean(false);
-        if (!dryRun && changes) {
-            answer.put("lsn", committed(shard.raiseVersions(wanted, timeout).join(), "the versions were raised"));
-        } else if (!dryRun) {
-            // Nothing is written: the versions are already in force at this LSN, as in a new metadata shard.
-            answer.put("lsn", shard.status().applied().value());
-        }
-        return answer.put("raised", changes && !dryRun);
+        // Without a change nothing is written: the versions are already in force, as in a new metadata shard.
+        Lsn lsn = changes
+                ? new Lsn(committed(shard.raiseVersions(wanted, timeout).join(), "the versions were raised"))
+                : shard.status().applied();
+        return new Upgrade(survey.agreed(), wanted, objections, Optional.of(lsn), changes);
     }
 
     /**

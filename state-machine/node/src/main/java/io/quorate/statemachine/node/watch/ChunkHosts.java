@@ -1,7 +1,5 @@
 package io.quorate.statemachine.node.watch;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -10,7 +8,6 @@ import io.quorate.statemachine.stripe.ChunkHost;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,7 +67,7 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
     private void ask() {
         try (ClusterCalls calls =
                 new ClusterCalls(List.of(self), tls, PATIENCE, PATIENCE, line -> log.debug("{}", line))) {
-            known = records(calls);
+            known = calls.nodes(calls.deadline());
         } catch (AdminException e) {
             log.info(
                     "cannot see which nodes there are for chunks, knows {}: {}",
@@ -81,16 +78,7 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
 
     /** All nodes that are registered. */
     public static Map<NodeId, ChunkHost> ask(ClusterCalls calls) {
-        return hosts(records(calls), (peer, recorded) -> recorded);
-    }
-
-    private static List<NodeRecord> records(ClusterCalls calls) {
-        List<NodeRecord> records = new ArrayList<>();
-        for (JsonNode node : calls.onLeader(MetadataShard.ID, "nodes.list", ClusterCalls.none(), calls.deadline())
-                .path("nodes")) {
-            records.add(NodeRecord.read(node));
-        }
-        return records;
+        return hosts(calls.nodes(calls.deadline()), (peer, recorded) -> recorded);
     }
 
     private static Map<NodeId, ChunkHost> hosts(

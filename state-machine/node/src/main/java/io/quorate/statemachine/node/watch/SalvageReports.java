@@ -1,8 +1,6 @@
 package io.quorate.statemachine.node.watch;
 
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.node.ops.RecordJson;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
@@ -63,17 +61,9 @@ public final class SalvageReports {
     }
 
     private void report(ClusterCalls calls, SetAsideReplica replica) {
-        calls.onLeader(
-                MetadataShard.ID,
-                SalvageOperations.REPORT,
-                RecordJson.encode(new SalvageOperations.Report(replica, address)),
-                calls.deadline());
+        calls.onMetadata(SalvageOperations.REPORT, new SalvageOperations.Report(replica, address));
         if (!directory.holds(replica.id())) { // It was discarded while the report was on its way.
-            calls.onLeader(
-                    MetadataShard.ID,
-                    SalvageOperations.FORGET,
-                    RecordJson.encode(new SalvageOperations.Request(replica.id(), 0)),
-                    calls.deadline());
+            calls.onMetadata(SalvageOperations.FORGET, new SalvageOperations.Request(replica.id(), 0));
         }
     }
 }

@@ -1,9 +1,10 @@
 package io.quorate.statemachine.node.watch;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
+
 import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -108,16 +109,8 @@ public final class StandingWatch {
                 new ClusterCalls(neighbours, tls, PATIENCE, PATIENCE, line -> log.debug("[{}] {}", self, line))) {
             calls.binding().bind(cluster); // a former neighbour's address may be that of another cluster by now
             calls.ignoreLost(lost);
-            JsonNode standing = calls.onLeader(
-                    MetadataShard.ID,
-                    "nodes.standing",
-                    ClusterCalls.none().put("peer", self.toString()),
-                    calls.deadline());
-            Optional<String> removed =
-                    Optional.ofNullable(standing.path("removed").textValue());
-            return removed.isPresent()
-                    ? removed
-                    : copied(calls, standing.path("address").asText(address));
+            NodeOps.Standing standing = calls.onMetadata(NodeOps.STANDING, new NodeOps.Lookup(self));
+            return standing.removed().or(() -> copied(calls, standing.address().orElse(address)));
         } catch (AdminException e) {
             log.info(
                     "[{}] hears of no leader, and nobody can tell whether it is part of the cluster: {}",
@@ -132,15 +125,14 @@ public final class StandingWatch {
         if (registered.equals(address)) {
             return Optional.empty();
         }
-        JsonNode there;
+        NodeOps.Hello there;
         try {
-            there = calls.call(registered, "hello", ClusterCalls.none(), ClusterCalls.STEP);
+            there = calls.call(registered, NodeOps.HELLO, EMPTY, ClusterCalls.STEP);
         } catch (AdminException gone) {
             log.info("[{}] is known at {}, where nobody answers: {}", self, registered, gone.getMessage());
             return Optional.empty();
         }
-        boolean two = there.path("peer").asText().equals(self.toString())
-                && !there.path("run").asText(run).equals(run);
+        boolean two = there.peer().equals(self) && !there.run().orElse(run).equals(run);
         return two
                 ? Optional.of("two processes are " + self + ", this one at " + address + " and one at " + registered
                         + ", where the cluster knows it: is the data directory a copy? This one serves nothing, since two would vote"

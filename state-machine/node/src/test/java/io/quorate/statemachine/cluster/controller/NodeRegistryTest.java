@@ -3,13 +3,13 @@ package io.quorate.statemachine.cluster.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.authority.ClusterFacts;
-import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeConfig;
@@ -20,13 +20,16 @@ import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -87,15 +90,16 @@ class NodeRegistryTest {
         node.close();
     }
 
-    private JsonNode register(PeerId peer, String address) {
-        ObjectNode arguments =
-                DescriptorJson.object().put("peer", peer.toString()).put("address", address);
-        arguments.putObject("featureLevels").put("oldest", 1).put("newest", VersionSupport.FEATURE_LEVELS.newest());
-        return registry.register(arguments);
+    private void register(PeerId peer, String address) {
+        registry.register(new NodeOps.Register(peer, address, VersionSupport.FEATURE_LEVELS));
     }
 
-    private static ObjectNode removal(String name) {
-        return DescriptorJson.object().put("node", name);
+    private static NodeOps.Remove removal(String name) {
+        return new NodeOps.Remove(new NodeId(name), Optional.empty(), false);
+    }
+
+    private static NodeOps.Remove removal(PeerId peer) {
+        return new NodeOps.Remove(peer.node(), Optional.of(peer), false);
     }
 
     private static void assertRefused(String error, ThrowingCallable call, String... why) {
@@ -127,18 +131,21 @@ class NodeRegistryTest {
 
     @Test
     void theStateThatAShardIsFoundedOnIsChosenOnce() {
-        ObjectNode wanted = ShardCreation.arguments(new ShardId("s1"), "kv", true, List.of(GUEST.node()), 1);
-        JsonNode reserved = new ClusterOperations(
+        ShardOps.Create wanted = new ShardOps.Create(
+                new ShardId("s1"), "kv", true, Optional.of(1), List.of(GUEST.node()), true, Consensus.RAFT, false);
+        ShardDescriptor shard = new ClusterOperations(
                         metadata, ApplicationCatalog.of(List.of(KvApplication::new)), ClusterFacts.NONE)
-                .createShard(wanted.put("preloaded", true));
-        ObjectNode choice = (ObjectNode) reserved.path("descriptor");
+                .createShard(wanted)
+                .record()
+                .descriptor();
 
-        PreloadOperations.choose(metadata, choice.put("firstState", "one"));
-        PreloadOperations.choose(metadata, choice);
+        PreloadOperations.choose(metadata, shard, "one");
+        PreloadOperations.choose(metadata, shard, "one");
 
-        assertRefused("REFUSED", () -> PreloadOperations.choose(metadata, choice.put("firstState", "two")), "another");
-        choice.put("firstState", "one").put("generation", 2);
-        assertRefused("REFUSED", () -> PreloadOperations.choose(metadata, choice), "removed");
+        assertRefused("REFUSED", () -> PreloadOperations.choose(metadata, shard, "two"), "another");
+        ShardDescriptor later =
+                DescriptorJson.readDescriptor(DescriptorJson.write(shard).put("generation", 2));
+        assertRefused("REFUSED", () -> PreloadOperations.choose(metadata, later, "one"), "removed");
     }
 
     @Test
@@ -161,27 +168,23 @@ class NodeRegistryTest {
     void aNodeIsRemovedOnceAndOnlyInTheLifeThatIsMeant() {
         assertRefused("UNKNOWN_NODE", () -> registry.remove(removal("n9")), "no node n9", "n1, n2");
         assertRefused("STILL_MEMBER", () -> registry.remove(removal("n1")), "'quorate peers remove meta n1'");
-        registry.remove(removal("n2").put("dryRun", true));
+        registry.remove(new NodeOps.Remove(GUEST.node(), Optional.empty(), true));
         assertThat(registry.registered()).containsKey(GUEST.node());
         PeerId other = new PeerId(GUEST.node(), new Incarnation(3));
-        assertRefused(
-                "EARLIER_LIFE", () -> registry.remove(removal("n2").put("peer", other.toString())), GUEST.toString());
+        assertRefused("EARLIER_LIFE", () -> registry.remove(removal(other)), GUEST.toString());
 
-        JsonNode removed = registry.remove(removal("n2").put("peer", GUEST.toString()));
-        assertThat(registry.remove(removal("n2").put("peer", GUEST.toString()))).hasToString(removed.toString());
+        NodeRecord removed = registry.remove(removal(GUEST));
+        assertThat(registry.remove(removal(GUEST))).hasToString(removed.toString());
         assertThat(registry.registered()).doesNotContainKey(GUEST.node());
-        assertRefused("UNKNOWN_NODE", () -> registry.use(removal("n2").put("chunks", "none")), "no node n2");
+        assertRefused("UNKNOWN_NODE", () -> registry.use(new NodeOps.Use(GUEST.node(), ChunkUse.NONE)), "no node n2");
         assertRefused("REMOVED_NODE", () -> register(GUEST, ADDRESS), GUEST + " was removed", "peers add");
-        ObjectNode who = DescriptorJson.object().put("peer", GUEST.toString());
-        assertThat(registry.standing(who).path("removed").asText()).contains("was removed");
+        assertThat(registry.standing(GUEST).removed().orElseThrow()).contains("was removed");
 
         register(other, ADDRESS);
         assertThat(registry.registered()).containsKey(GUEST.node());
-        assertThat(registry.remove(removal("n2").put("peer", GUEST.toString()))
-                        .path("state")
-                        .asText())
+        assertThat(registry.remove(removal(GUEST)).isRegistered())
                 .as("a late repetition does not mean the life that came after")
-                .isEqualTo("REGISTERED");
+                .isTrue();
     }
 
     @Test
@@ -190,7 +193,7 @@ class NodeRegistryTest {
         assertRefused("NAME_TAKEN", () -> register(second, "127.0.0.1:3"), GUEST + " at " + ADDRESS, "nodes remove n2");
         PeerId stranger = new PeerId(new NodeId("n3"), new Incarnation(3));
         assertRefused("ADDRESS_IN_USE", () -> register(stranger, ADDRESS), ADDRESS + " is that of " + GUEST);
-        registry.use(DescriptorJson.object().put("node", "n2").put("chunks", "spare"));
+        registry.use(new NodeOps.Use(GUEST.node(), ChunkUse.SPARE));
         register(second, ADDRESS); // a wiped disk
         register(second, "127.0.0.1:3"); // it moved
         register(stranger, ADDRESS);

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
+import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -73,7 +74,11 @@ class SkipReconcilerTest {
                     DescriptorJson.object().put("shard", SHARD.value()).put("lsn", 1000);
             JsonNode proposed = client.call(address, "skips.propose", question, PATIENCE);
             SkipRecord record = SkipRecord.read(proposed);
-            client.call(address, "entry.hold", record.call(), PATIENCE);
+            client.call(
+                    address,
+                    SkipOps.HOLD,
+                    SkipOps.Mark.of(record, node.identity().peer()),
+                    PATIENCE);
             assertThat(states(node, record)).containsExactly(SkipMark.State.HELD);
             MetadataShard metadata = new MetadataShard(
                     node.host().orElseThrow().find(MetadataShard.ID).orElseThrow());

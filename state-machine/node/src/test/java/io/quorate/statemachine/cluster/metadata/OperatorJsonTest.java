@@ -8,6 +8,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.node.ops.TailOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -85,7 +88,8 @@ class OperatorJsonTest {
         assertThat(ShardRecord.read(SHARD.write())).isEqualTo(SHARD);
         assertThat(SkipRecord.read(SKIP.write())).isEqualTo(SKIP);
         assertThat(NodeRecord.read(NODE.write())).isEqualTo(NODE);
-        assertThat(TailOperations.read(slice()).entries())
+        assertThat(TailOperations.read(AdminJson.read(slice(), LogOps.Slice.class))
+                        .entries())
                 .singleElement()
                 .satisfies(entry -> assertThat(entry.payload().utf8()).isEqualTo("text"));
     }
@@ -97,8 +101,9 @@ class OperatorJsonTest {
         assertReadOrInvalid(SHARD.write(), document -> ShardRecord.read((ObjectNode) document));
         assertReadOrInvalid(SKIP.write(), SkipRecord::read);
         assertReadOrInvalid(NODE.write(), NodeRecord::read);
-        assertReadOrInvalid(SKIP.call(), SkipRecord::readMark);
-        assertReadOrInvalid(slice(), TailOperations::read);
+        assertReadOrInvalid(
+                AdminJson.write(SkipOps.Mark.of(SKIP, NODE.peer())), json -> AdminJson.read(json, SkipOps.Mark.class));
+        assertReadOrInvalid(slice(), json -> TailOperations.read(AdminJson.read(json, LogOps.Slice.class)));
         assertReadOrInvalid(DescriptorJson.write(new VersionRange(2, 5)), DescriptorJson::readRange);
     }
 

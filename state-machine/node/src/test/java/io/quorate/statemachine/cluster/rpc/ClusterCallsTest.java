@@ -3,12 +3,17 @@ package io.quorate.statemachine.cluster.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,6 +29,9 @@ import org.junit.jupiter.api.Test;
 
 class ClusterCallsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final LogOps.Of META = new LogOps.Of(ShardId.METADATA);
+    private static final String HELLO =
+            "{'featureLevels':{'oldest':1,'newest':1},'node':'n1','peer':'n1.0000000000000001','address':'n1:1'}";
 
     /** A command that may have changed something ends as indeterminate, and {@code log tail --follow} does not retry then. */
     @Test
@@ -36,10 +44,11 @@ class ClusterCallsTest {
                 .start();
         String address = "127.0.0.1:" + server.getPort();
         try (ClusterCalls calls = new ClusterCalls(List.of(address), Optional.empty(), TIMEOUT, TIMEOUT, line -> {})) {
-            for (String operation : List.of(AdminProtocol.LOG_OUTCOMES, AdminProtocol.SHARD_FORK, "shard.open")) {
-                assertThatThrownBy(() -> calls.call(address, operation, ClusterCalls.none(), TIMEOUT))
+            for (AdminOperation<?, ?> operation :
+                    List.of(LogOps.OUTCOMES, LogOps.FORK, LogOps.SLOTS, LogOps.CHECK_ARCHIVE, ShardOps.OPEN)) {
+                assertThatThrownBy(() -> calls.send(address, operation, DescriptorJson.object(), TIMEOUT))
                         .hasMessageContaining("not applied yet");
-                assertThat(calls.mayHaveChanged()).as(operation).isEqualTo(operation.equals("shard.open"));
+                assertThat(calls.mayHaveChanged()).as(operation.name()).isEqualTo(operation == ShardOps.OPEN);
             }
         } finally {
             server.shutdownNow();
@@ -58,9 +67,10 @@ class ClusterCallsTest {
                     }
                     frozen.compareAndSet(false, operation.equals("digest"));
                     return switch (operation) {
-                        case "checkpoint" -> reported.thenApply(line -> json);
+                        case "checkpoint" ->
+                            reported.thenApply(line -> Bytes.utf8(json.utf8().replace("timeoutMillis", "lsn")));
                         case "digest" -> new CompletableFuture<>();
-                        default -> CompletableFuture.completedFuture(Bytes.utf8("{}"));
+                        default -> CompletableFuture.completedFuture(Bytes.utf8(HELLO.replace('\'', '"')));
                     };
                 }))
                 .build()
@@ -73,16 +83,17 @@ class ClusterCallsTest {
                 TIMEOUT,
                 line -> reported.complete(Bytes.utf8(line)))) {
             calls.binding().bind(new ClusterId(new UUID(1, 1)));
-            assertThatThrownBy(() -> calls.callLong(peer, "checkpoint", ClusterCalls.none(), calls.deadline()))
+            assertThatThrownBy(() -> calls.callLong(peer, LogOps.CHECKPOINT, META, calls.deadline()))
                     .hasMessageContaining("does not answer");
 
             calls.followProgress();
-            assertThat(calls.callLong(peer, "checkpoint", ClusterCalls.none(), calls.deadline())
-                            .path("timeoutMillis")
-                            .asLong())
+            assertThat(calls.callLong(peer, LogOps.CHECKPOINT, META, calls.deadline())
+                            .lsn()
+                            .value())
+                    .as("the timeout that the node was given")
                     .isEqualTo(AdminProtocol.MOST_TIMEOUT.toMillis());
             assertThat(reported.join().utf8()).isEqualTo("waiting for n1 to finish 'checkpoint'");
-            assertThatThrownBy(() -> calls.callLong(peer, "digest", ClusterCalls.none(), calls.deadline()))
+            assertThatThrownBy(() -> calls.callLong(peer, LogOps.DIGEST, META, calls.deadline()))
                     .hasMessage("frozen");
         } finally {
             server.shutdownNow();

@@ -3,7 +3,9 @@ package io.quorate.statemachine.cluster.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,8 +25,11 @@ class FencedChangesTest {
                 throw deposed;
             });
 
-            assertThatThrownBy(() ->
-                            calls.call("127.0.0.1:" + silent.getLocalPort(), "peer.put", ClusterCalls.none(), timeout))
+            assertThatThrownBy(() -> calls.call(
+                            "127.0.0.1:" + silent.getLocalPort(),
+                            LogOps.CHECKPOINT,
+                            new LogOps.Of(ShardId.METADATA),
+                            timeout))
                     .isSameAs(deposed);
             assertThat(calls.mayHaveChanged()).isFalse();
         }

@@ -1,0 +1,264 @@
+package io.quorate.statemachine.node;
+
+import io.quorate.statemachine.cluster.admin.EachReplica;
+import io.quorate.statemachine.cluster.admin.EntrySkipping;
+import io.quorate.statemachine.cluster.admin.NodeRemoval;
+import io.quorate.statemachine.cluster.admin.ShardCreation;
+import io.quorate.statemachine.cluster.admin.VersionRaise;
+import io.quorate.statemachine.cluster.metadata.NodeInfo;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
+import io.quorate.statemachine.cluster.metadata.SkipInfo;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.LeaderMove;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.node.ops.SlotOperations;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.SlotCommand;
+import io.quorate.wal.stripe.chunk.ChunkUse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The operations of a {@link ClusterAdmin} that return records. It uses that admin's connections, timeout and errors. API: stable. */
+public final class TypedAdmin {
+    private final ClusterCalls calls;
+    private final MemberChanges members;
+    private final Duration patience;
+    private final Consumer<String> progress;
+
+    /** The statuses of the nodes, the errors of silent nodes by address, and the metadata's lists if they can be read. */
+    public record Look(
+            List<NodeStatus> nodes,
+            Map<String, String> silent,
+            Optional<List<NodeInfo>> registered,
+            Optional<List<ShardInfo>> shards) {}
+
+    TypedAdmin(ClusterCalls calls, MemberChanges members, Duration patience, Consumer<String> progress) {
+        this.calls = calls;
+        this.members = members;
+        this.patience = patience;
+        this.progress = progress;
+    }
+
+    /** Returns the status of each node that answers; {@link #look} also names the others. */
+    public List<NodeStatus> status() {
+        return calls.everybody().nodes();
+    }
+
+    /** Asks all nodes that the seeds, their shards and the metadata name. */
+    public Look look() {
+        Census all = calls.everybody();
+        Map<String, String> silent = new TreeMap<>();
+        all.silent().forEach(node -> silent.put(node.address(), node.error()));
+        return new Look(
+                all.nodes(),
+                silent,
+                all.registered().map(List::copyOf),
+                all.shards().map(List::copyOf));
+    }
+
+    /** Nodes registered in the cluster: {@code peer}, {@code address}; {@code zone} and {@code chunks} where they are set. */
+    public List<NodeInfo> nodes() {
+        return List.copyOf(calls.nodes(calls.deadline()));
+    }
+
+    /**
+     * Says what zone a node is in, such as a rack: what is placed from now on is spread over zones.
+     *
+     * @param zone named as nodes are; empty for none
+     * @return the node's record
+     */
+    public NodeInfo placeNode(NodeId node, String zone) {
+        return calls.onMetadata(NodeOps.PLACE, new NodeOps.Place(node, zone));
+    }
+
+    /** Says which chunks of striped objects a node is given, in all shards. Answers with its record. */
+    public NodeInfo useNode(NodeId node, ChunkUse chunks) {
+        return calls.onMetadata(NodeOps.USE, new NodeOps.Use(node, chunks));
+    }
+
+    /**
+     * A node that could be removed as far as the metadata knows; changes nothing.
+     *
+     * @return its record, which is not registered if it was removed already
+     * @throws AdminException {@code UNKNOWN_NODE} if the cluster never had it, {@code STILL_MEMBER} if a shard has it
+     */
+    public NodeInfo removableNode(NodeId node) {
+        return new NodeRemoval(calls, progress).look(node, calls.deadline());
+    }
+
+    /**
+     * Removes a node from the cluster, for good: this life of its disk never comes back. A removed node is not asked for anything any
+     * more, and where it had its part in the removal of a shard, that counts as done.
+     *
+     * @throws AdminException {@code UNKNOWN_NODE}; {@code STILL_MEMBER}, also by the word of a shard's leader; {@code ALIVE} if it
+     *     answers and serves what no shard needs; {@code NO_LEADER} if a shard has none, so that its members cannot be seen
+     */
+    public NodeInfo removeNode(NodeId node) {
+        return new NodeRemoval(calls, progress).remove(node, calls.deadline());
+    }
+
+    /** Shards of the cluster, with their states. */
+    public List<ShardInfo> shards() {
+        return List.copyOf(calls.shards(calls.deadline()));
+    }
+
+    /**
+     * Creates a shard and waits until it has a leader.
+     *
+     * @param nodes where; empty lets the cluster choose {@code replicas} nodes
+     * @return the shard's record; its {@code state} is {@code ACTIVE} if it existed before, and then nothing was changed
+     */
+    public ShardInfo createShard(ShardId shard, String application, List<NodeId> nodes, int replicas) {
+        return createShard(shard, application, nodes, replicas, Consensus.RAFT);
+    }
+
+    /**
+     * The same with a choice of the consensus engine. For another engine than Raft, every member must answer.
+     *
+     * @throws AdminException before anything is created: {@code REFUSED} if a member lacks the engine, or the engine refuses the members
+     *     or options; {@code INVALID} for Raft with options; {@code FEATURE_LEVEL} if the cluster has not been {@linkplain #upgradeShard
+     *     upgraded}; {@code EXISTS} if the shard exists with another engine or other options
+     */
+    public ShardInfo createShard(
+            ShardId shard, String application, List<NodeId> nodes, int replicas, Consensus consensus) {
+        return create(ShardOps.Create.of(shard, application, false, nodes, replicas, consensus));
+    }
+
+    /** The same for one that begins as a standby: it takes nothing but what its primary sends. */
+    public ShardInfo createStandby(ShardId shard, String application, List<NodeId> nodes, int replicas) {
+        return createStandby(shard, application, nodes, replicas, Consensus.RAFT);
+    }
+
+    /** The same with a choice of the consensus engine, which need not be that of the primary. */
+    public ShardInfo createStandby(
+            ShardId shard, String application, List<NodeId> nodes, int replicas, Consensus consensus) {
+        return create(ShardOps.Create.of(shard, application, true, nodes, replicas, consensus));
+    }
+
+    /** What the members of a shard can apply, what its log is at and the newest that all of them have; asked by its leader. */
+    public Versions surveyVersions(ShardId shard) {
+        return new VersionRaise(calls).survey(shard);
+    }
+
+    /**
+     * Raises the version of the apply function by which a shard's entries are applied, and its feature level; refused while a
+     * member does not have it or does not answer. The feature level of {@code meta} is the cluster's: every node has to have it.
+     *
+     * @param applyVersion empty: the newest that all members have
+     * @param dryRun true only to hear who stands against it
+     */
+    public Upgrade upgradeShard(ShardId shard, OptionalInt applyVersion, boolean dryRun) {
+        return new VersionRaise(calls).run(shard, applyVersion, dryRun);
+    }
+
+    /** A shard's replication slots, by its leader. */
+    public List<SlotInfo> slots(ShardId shard) {
+        return SlotOperations.ask(calls, shard);
+    }
+
+    /**
+     * Changes a replication slot.
+     *
+     * @return its {@code lsn}, from which on the change counts
+     * @throws AdminException {@code REFUSED} if it makes no sense, such as a second slot of one name, or a slot that does not exist. A
+     *     repeated drop is therefore refused, because it cannot be told from a misspelled name
+     */
+    public Logged changeSlot(ShardId shard, SlotCommand command) {
+        return calls.onLeader(LogOps.CHANGE_SLOT, LogOps.SlotChange.of(shard, command));
+    }
+
+    /**
+     * Makes a standby go on by itself: what its primary has and it has not is no part of its log.
+     *
+     * @return {@code lsn}, the first entry of its own; {@code primary}, how far the primary was when last heard of, if it was
+     */
+    public Switchover promoteStandby(ShardId shard) {
+        return calls.onLeader(LogOps.PROMOTE, new LogOps.Promote(shard, false));
+    }
+
+    /** The same for one that was filled from an archive, and takes nobody's place. */
+    public Switchover promoteRestored(ShardId shard) {
+        return calls.onLeader(LogOps.PROMOTE, new LogOps.Promote(shard, true));
+    }
+
+    /** Makes a standby of a shard: it takes no more appends, and its own standby gets the rest. Answers with its last {@code lsn}. */
+    public Switchover demoteShard(ShardId shard) {
+        return calls.onLeader(LogOps.DEMOTE, new LogOps.Demote(shard, Optional.empty(), Optional.empty()));
+    }
+
+    /**
+     * Makes all replicas of a shard skip an entry that their application cannot apply: it keeps its LSN, its answer is {@link
+     * io.quorate.wal.log.ApplyResult#SKIPPED}, the state does not change. Refused if a member applied it, or cannot be asked; no
+     * answer or a passed deadline leaves the entry held, and the call is to be repeated.
+     */
+    public SkipInfo skipEntry(ShardId shard, Lsn lsn) {
+        return skipEntry(shard, lsn, Set.of());
+    }
+
+    /**
+     * The same where members are lost for good. If one of them applied the entry and acknowledged that, it is lost all the same.
+     *
+     * @param givenUp those of these nodes that do not answer need not agree, if the others are a majority of the voters; they are
+     *     taken out of the shard
+     */
+    public SkipInfo skipEntry(ShardId shard, Lsn lsn, Set<NodeId> givenUp) {
+        return new EntrySkipping(calls, progress).skip(shard, lsn, givenUp, members::remove, calls.deadline());
+    }
+
+    /** A shard's leader as seen by itself, with its members: the status of the shard on the leader's node.
+     * For a gossip shard, which has no leader, it is the status of any member, and {@code leads} is false. */
+    public ReplicaStatus leader(ShardId shard) {
+        return calls.awaitLeaderOrMaster(shard, calls.deadline());
+    }
+
+    /**
+     * Hands leadership to the voter on a node.
+     *
+     * @throws AdminException INDETERMINATE if it may still come about: see {@link #leader}
+     */
+    public PeerId transferLeadership(ShardId shard, NodeId node) {
+        return members.transferLeadership(shard, node);
+    }
+
+    /** Spreads the leaders of all shards over the nodes. A move that fails does not stop the others. */
+    public List<LeaderMove> balanceLeaders(boolean dryRun) {
+        return members.balanceLeaders(dryRun);
+    }
+
+    /** Makes a checkpoint on every member that can be reached; LSN by node. */
+    public Map<String, ReplicaResult<Logged>> checkpoint(ShardId shard) {
+        return new EachReplica(calls, shard, patience).ask(LogOps.CHECKPOINT, role -> true);
+    }
+
+    /** State digests of every member with data that can be reached, by node. */
+    public Map<String, ReplicaResult<Digest>> digests(ShardId shard) {
+        return new EachReplica(calls, shard, patience).ask(LogOps.DIGEST, Role::holdsData);
+    }
+
+    private ShardInfo create(ShardOps.Create request) {
+        return new ShardCreation(calls, progress).create(request);
+    }
+}
