@@ -62,9 +62,7 @@ final class AwaitedFile {
 
     static VersionVector decode(Bytes bytes) {
         return Decoder.decode("the awaited replicas", bytes, in -> {
-            if (in.u8() != VERSION) {
-                throw in.corrupt("it is not of version " + VERSION);
-            }
+            in.version(VERSION);
             VersionVector deadlines = VersionVector.readFrom(in);
             if (in.u64() != checksum(deadlines)) {
                 throw in.corrupt("its checksum is wrong");

@@ -26,9 +26,7 @@ record Delivery(String sender, ReplicationPacket packet) {
 
     static Delivery decode(Bytes bytes) {
         return Decoder.decode("a gossip message", bytes, in -> {
-            if (in.u8() != VERSION) {
-                throw in.corrupt("it is not of version " + VERSION);
-            }
+            in.version(VERSION);
             return new Delivery(in.text(), ReplicationCodec.decode(in.bytes()));
         });
     }

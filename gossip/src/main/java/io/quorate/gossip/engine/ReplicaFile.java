@@ -10,7 +10,6 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.merge.Origin;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -72,11 +71,7 @@ record ReplicaFile(Origin self, ReplicaSet replicas, Map<Origin, String> address
             to.text(addresses.get(origin));
         });
         Bytes body = out.toBytes();
-        return Bytes.wrap(ByteBuffer.allocate(body.length() + 2 * Integer.BYTES)
-                .putInt(MAGIC)
-                .put(body.buffer())
-                .putInt(body.crc32c())
-                .array());
+        return new Encoder().i32(MAGIC).raw(body).i32(body.crc32c()).toBytes();
     }
 
     void write(Path file) throws IOException {

@@ -64,7 +64,7 @@ final class SwimCodec {
                 "a membership message",
                 body,
                 in -> new SwimMessage(
-                        constant(in, Kind.values()),
+                        in.constant(Kind.values()),
                         member(in),
                         in.flag() ? Optional.of(rumor(in)) : Optional.empty(),
                         in.u64(),
@@ -104,18 +104,10 @@ final class SwimCodec {
     }
 
     private static Member member(Decoder in) {
-        return new Member(peer(in), in.text(), in.counter(), constant(in, MemberState.values()));
+        return new Member(peer(in), in.text(), in.counter(), in.constant(MemberState.values()));
     }
 
     private static PeerId peer(Decoder in) {
         return new PeerId(new NodeId(in.text()), new Incarnation(in.u64()));
-    }
-
-    private static <T> T constant(Decoder in, T[] constants) {
-        int ordinal = in.u8();
-        if (ordinal >= constants.length) {
-            throw in.corrupt("the code " + ordinal + " is unknown");
-        }
-        return constants[ordinal];
     }
 }

@@ -181,7 +181,7 @@ class ConflictFormatsTest {
         try {
             assertThat(decoder.apply(garble(valid, random))).isNotNull();
         } catch (CorruptFormatException e) {
-            assertThat(e.getMessage()).contains("cannot be read at byte");
+            assertThat(e.getMessage()).containsPattern("byte \\d+|bytes after its end|unknown version");
         }
     }
 

@@ -88,7 +88,7 @@ class PacketCodecTest {
         assertThatThrownBy(() -> Decoder.decode("a list", huge, in -> in.list(Decoder::u8)))
                 .hasMessage("a list cannot be read at byte 5 of 5: the number 2147483647 is not between 0 and 0");
         assertThatThrownBy(() -> Decoder.decode("a payload", huge, Decoder::bytes))
-                .hasMessageContaining("it needs 2147483647 more bytes, but only 0 are left");
+                .hasMessageContaining("ends within 2147483647 bytes from byte 5: it has 5");
     }
 
     @Example

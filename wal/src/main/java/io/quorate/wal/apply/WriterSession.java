@@ -1,11 +1,11 @@
 package io.quorate.wal.apply;
 
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -182,20 +182,13 @@ final class WriterSession {
         for (Run run : runs.values()) {
             size = Math.addExact(size, RUN_HEADER_BYTES + run.result.value().length());
         }
-        byte[] encoded = new byte[size];
-        ByteBuffer out = ByteBuffer.wrap(encoded);
-        out.putInt(MAGIC).putInt(VERSION_AND_RESERVED).putLong(writer);
-        out.putLong(ttlMillis).putLong(lastActiveMillis).putLong(lowWater).putInt(runs.size());
+        Encoder out = new Encoder(size).i32(MAGIC).i32(VERSION_AND_RESERVED).u64(writer);
+        out.u64(ttlMillis).u64(lastActiveMillis).u64(lowWater).i32(runs.size());
         for (Run run : runs.values()) {
-            Bytes value = run.result.value();
-            out.putLong(run.first).putLong(run.lsn).putInt(run.count);
-            out.put((byte) (run.result.refused() ? 1 : 0)).putInt(value.length());
-            value.copyTo(encoded, out.position());
-            out.position(out.position() + value.length());
+            out.u64(run.first).u64(run.lsn).i32(run.count);
+            out.flag(run.result.refused()).bytes32(run.result.value());
         }
-        Bytes whole = Bytes.wrap(encoded);
-        out.putInt(whole.crc32c(0, size - CRC_BYTES));
-        return whole;
+        return out.checksum().toBytes();
     }
 
     /** @throws CorruptFormatException if the bytes are not the intact stored form of this writer, of a known version */

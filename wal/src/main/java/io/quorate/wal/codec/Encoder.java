@@ -1,10 +1,13 @@
 package io.quorate.wal.codec;
 
 import io.quorate.wal.log.Bytes;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 
@@ -12,16 +15,29 @@ import java.util.function.BiConsumer;
 public final class Encoder {
     static final int MAX_ELEMENTS = 1 << 20;
     static final int MAX_TEXT_BYTES = 4096;
+    private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
 
     /** Copying a shorter byte string twice costs less than tracking it. */
     private static final int INLINE_BYTES = 256;
 
-    private final List<Bytes> parts = new ArrayList<>(4);
-    private byte[] buffer = new byte[96];
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    private List<Bytes> parts = List.of();
+    private byte[] buffer;
     /** The buffer's bytes from {@code start} to {@code end} are not in {@link #parts} yet. */
     private int start;
 
     private int end;
+
+    public Encoder() {
+        this(96);
+    }
+
+    /** @param capacity the expected size; if it is exact, {@link #toBytes} copies nothing */
+    public Encoder(int capacity) {
+        buffer = new byte[capacity];
+    }
 
     /** Writes the low eight bits. */
     public Encoder u8(int value) {
@@ -45,10 +61,29 @@ public final class Encoder {
         return u8((int) rest);
     }
 
+    /** Writes the low sixteen bits, big-endian. */
+    public Encoder u16(int value) {
+        return u8(value >> 8).u8(value);
+    }
+
+    /** Writes four bytes, big-endian. */
+    public Encoder i32(int value) {
+        reserve(Integer.BYTES);
+        INT.set(buffer, end, value);
+        end += Integer.BYTES;
+        return this;
+    }
+
+    /** Overwrites four bytes. Nothing may have been kept by reference. */
+    public Encoder i32At(int offset, int value) {
+        INT.set(buffer, Objects.checkFromIndexSize(offset, Integer.BYTES, parts.isEmpty() ? end : 0), value);
+        return this;
+    }
+
     /** Writes eight bytes, big-endian. */
     public Encoder u64(long value) {
         reserve(Long.BYTES);
-        ByteBuffer.wrap(buffer).putLong(end, value);
+        LONG.set(buffer, end, value);
         end += Long.BYTES;
         return this;
     }
@@ -62,14 +97,52 @@ public final class Encoder {
     public Encoder bytes(Bytes value) {
         number(value.length());
         if (value.length() <= INLINE_BYTES) {
-            reserve(value.length());
-            value.copyTo(buffer, end);
-            end += value.length();
-        } else {
-            endPart();
-            parts.add(value);
+            return raw(value);
         }
+        endPart();
+        parts.add(value);
         return this;
+    }
+
+    /** Copies the bytes, without a length. */
+    public Encoder raw(Bytes value) {
+        reserve(value.length());
+        value.copyTo(buffer, end);
+        end += value.length();
+        return this;
+    }
+
+    /** Writes a length of two bytes, and the bytes. */
+    public Encoder bytes16(Bytes value) {
+        checkLimit("bytes", value.length(), 0xffff);
+        return u16(value.length()).raw(value);
+    }
+
+    /** Writes a length of four bytes, and the bytes. */
+    public Encoder bytes32(Bytes value) {
+        return i32(value.length()).raw(value);
+    }
+
+    /** Writes a length of two bytes, and the text in UTF-8. A longer text is cut between two characters. */
+    public Encoder text16(String value) {
+        Bytes utf8 = Bytes.utf8(value);
+        int length = Math.min(utf8.length(), 0xffff);
+        while (length < utf8.length() && (utf8.at(length) & 0xc0) == 0x80) {
+            length--;
+        }
+        return bytes16(utf8.slice(0, length));
+    }
+
+    /** Writes a flag, and the value if there is one. */
+    public <T> Encoder optional(Optional<T> value, BiConsumer<Encoder, T> writer) {
+        flag(value.isPresent());
+        value.ifPresent(present -> writer.accept(this, present));
+        return this;
+    }
+
+    /** Writes the CRC32C of all that was written. */
+    public Encoder checksum() {
+        return i32(view().crc32c());
     }
 
     /**
@@ -105,7 +178,12 @@ public final class Encoder {
 
     /** Returns what was written, in one array. */
     public Bytes toBytes() {
-        return Bytes.wrap(toArray(0, Integer.MAX_VALUE));
+        return view().compact();
+    }
+
+    /** As {@link #toBytes}, but the result may share a larger buffer. */
+    public Bytes view() {
+        return parts.isEmpty() ? Bytes.wrap(buffer, 0, end) : Bytes.wrap(toArray(0, Integer.MAX_VALUE));
     }
 
     /** Copies what was written into an array that has some spare bytes at its end. */
@@ -127,6 +205,7 @@ public final class Encoder {
 
     private void endPart() {
         if (end > start) {
+            parts = parts.isEmpty() ? new ArrayList<>(4) : parts;
             parts.add(Bytes.wrap(buffer, start, end - start));
             start = end;
         }
@@ -134,7 +213,11 @@ public final class Encoder {
 
     private void reserve(int bytes) {
         if (buffer.length - end < bytes) {
-            buffer = Arrays.copyOfRange(buffer, start, start + 2 * (end - start + bytes) + 64);
+            long needed = (long) end - start + bytes;
+            checkLimit("bytes", needed, MAX_ARRAY_BYTES);
+            byte[] larger = new byte[(int) Math.min(MAX_ARRAY_BYTES, Math.max(needed, 2L * (end - start)) + 64)];
+            System.arraycopy(buffer, start, larger, 0, end - start);
+            buffer = larger;
             end -= start;
             start = 0;
         }

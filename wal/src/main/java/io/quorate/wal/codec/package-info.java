@@ -1,5 +1,5 @@
 /**
- * A compact binary encoding for the messages and records of engines. The decoder checks every length before it allocates.
+ * Reads and writes the fields of binary formats, with fixed or variable width. The decoder checks every length before it allocates.
  *
  * <p>API: internal.
  */

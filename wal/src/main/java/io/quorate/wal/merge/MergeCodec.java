@@ -18,7 +18,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 
 /**
  * Encodes commands, queries and results. Each is a version byte, a kind byte, and the components of its record in order, as {@link
@@ -75,14 +74,14 @@ final class MergeCodec {
     }
 
     static MergeCommand readCommand(Decoder in) {
-        int kind = readKind(in);
+        int kind = in.version(VERSION).u8();
         return switch (kind) {
-            case PUT -> new Put(in.bytes(), in.bytes(), readOptional(in, VersionVector::readFrom));
-            case DELETE -> new Delete(in.bytes(), readOptional(in, VersionVector::readFrom));
+            case PUT -> new Put(in.bytes(), in.bytes(), in.optional(VersionVector::readFrom));
+            case DELETE -> new Delete(in.bytes(), in.optional(VersionVector::readFrom));
             case INCREMENT -> new Increment(in.bytes(), in.number());
             case UPDATE_SET -> new UpdateSet(in.bytes(), in.list(Decoder::bytes), in.list(Decoder::bytes));
             case UPDATE_MAP -> new UpdateMap(in.bytes(), readMap(in), in.list(Decoder::bytes));
-            case KEEP -> new Keep(in.bytes(), readEnum(in, DataType.values()), VersionVector.readFrom(in));
+            case KEEP -> new Keep(in.bytes(), in.constant(DataType.values()), VersionVector.readFrom(in));
             case RESTORE -> new Restore(readState(in));
             default -> throw in.corrupt("kind " + kind + " is not a command");
         };
@@ -107,7 +106,7 @@ final class MergeCodec {
     }
 
     static MergeRead readQuery(Decoder in) {
-        int kind = readKind(in);
+        int kind = in.version(VERSION).u8();
         return switch (kind) {
             case GET -> new MergeRead(VersionVector.readFrom(in), new MergeQuery.Get(in.bytes()));
             case SCAN -> new MergeRead(VersionVector.readFrom(in), readScan(in));
@@ -118,7 +117,7 @@ final class MergeCodec {
 
     private static MergeQuery readScan(Decoder in) {
         return new MergeQuery.Scan(
-                in.bytes(), readOptional(in, Decoder::bytes), in.integer(), readEnum(in, MergeQuery.View.values()));
+                in.bytes(), in.optional(Decoder::bytes), in.integer(), in.constant(MergeQuery.View.values()));
     }
 
     static Bytes encode(MergeResult result) {
@@ -145,13 +144,13 @@ final class MergeCodec {
     }
 
     static MergeResult readResult(Decoder in) {
-        int kind = readKind(in);
+        int kind = in.version(VERSION).u8();
         return switch (kind) {
             case WRITTEN -> new MergeResult.Written(Origin.readFrom(in));
-            case FOUND -> new MergeResult.Found(VersionVector.readFrom(in), readOptional(in, MergeCodec::readState));
+            case FOUND -> new MergeResult.Found(VersionVector.readFrom(in), in.optional(MergeCodec::readState));
             case PAGE ->
                 new MergeResult.Page(
-                        VersionVector.readFrom(in), in.list(MergeCodec::readState), readOptional(in, Decoder::bytes));
+                        VersionVector.readFrom(in), in.list(MergeCodec::readState), in.optional(Decoder::bytes));
             case SUMMARY ->
                 new MergeResult.Summary(VersionVector.readFrom(in), in.counter(), in.counter(), in.counter(), in.u64());
             default -> throw in.corrupt("kind " + kind + " is not a result");
@@ -181,14 +180,6 @@ final class MergeCodec {
                 in.u64());
     }
 
-    private static int readKind(Decoder in) {
-        int version = in.u8();
-        if (version != VERSION) {
-            throw in.corrupt("its version is " + version + ", and this build knows version " + VERSION);
-        }
-        return in.u8();
-    }
-
     private static Encoder writeMap(Encoder out, Map<Bytes, Bytes> map) {
         return out.list(List.copyOf(map.entrySet()), (to, field) -> to.bytes(field.getKey())
                 .bytes(field.getValue()));
@@ -204,17 +195,5 @@ final class MergeCodec {
     private static <T> void writeOptional(Encoder out, Optional<T> value, BiConsumer<T, Encoder> writer) {
         out.flag(value.isPresent());
         value.ifPresent(present -> writer.accept(present, out));
-    }
-
-    private static <T> Optional<T> readOptional(Decoder in, Function<Decoder, T> reader) {
-        return in.flag() ? Optional.of(reader.apply(in)) : Optional.empty();
-    }
-
-    private static <T extends Enum<T>> T readEnum(Decoder in, T[] constants) {
-        int ordinal = in.u8();
-        if (ordinal >= constants.length) {
-            throw in.corrupt(ordinal + " is not one of the " + constants.length + " known choices");
-        }
-        return constants[ordinal];
     }
 }

@@ -12,7 +12,6 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
@@ -400,11 +399,7 @@ public final class FollowedLog {
      * @param besides as {@link LogLife#besides}
      */
     public static Bytes promotion(UUID group, boolean besides) {
-        return Bytes.wrap(ByteBuffer.allocate(PROMOTION_BYTES)
-                .putLong(group.getMostSignificantBits())
-                .putLong(group.getLeastSignificantBits())
-                .put((byte) (besides ? 1 : 0))
-                .array());
+        return new Encoder().uuid(group).flag(besides).toBytes();
     }
 
     /** What is to be stored with the state, if it changed since the last call. */
@@ -415,23 +410,10 @@ public final class FollowedLog {
     }
 
     private Bytes encode() {
-        Bytes guarded =
-                guard.isAbsent() ? Bytes.EMPTY : guard.write(new Encoder()).toBytes();
-        byte[] bytes = new byte[HEADER_BYTES + history.encodedBytes() + Long.BYTES + guarded.length() + Integer.BYTES];
-        ByteBuffer out = ByteBuffer.wrap(bytes);
-        out.putInt(MAGIC)
-                .put((byte) (guard.isAbsent() ? VERSION : GUARDED_VERSION))
-                .put((byte) (standby ? 1 : 0))
-                .put((byte) (succeeded ? 1 : 0))
-                .put((byte) (diverged ? 1 : 0))
-                .putInt(lastChecksum)
-                .putInt(parts)
-                .putLong(copy)
-                .putLong(fork);
-        history.encode(out);
-        out.putLong(epoch).put(guarded.toArray());
-        out.putInt(Bytes.wrap(bytes).crc32c(0, out.position()));
-        return Bytes.wrap(bytes);
+        Encoder out = new Encoder().i32(MAGIC).u8(guard.isAbsent() ? VERSION : GUARDED_VERSION);
+        out.flag(standby).flag(succeeded).flag(diverged).i32(lastChecksum);
+        out.i32(parts).u64(copy).u64(fork).raw(history.encode()).u64(epoch);
+        return (guard.isAbsent() ? out : guard.write(out)).checksum().toBytes();
     }
 
     /**
@@ -447,21 +429,18 @@ public final class FollowedLog {
             throw new CorruptFormatException("what a log follows is not stored in version " + VERSION + " or "
                     + GUARDED_VERSION + ": " + stored);
         }
-        if (stored.intAt(end) != stored.crc32c(0, end)) {
-            throw new CorruptFormatException("what a log follows does not match its checksum");
-        }
-        FollowedLog log = new FollowedLog(stored.at(5) == 1, LogHistory.decode(stored, HEADER_BYTES));
+        Decoder tail = new Decoder("what a log follows", Decoder.verified("what a log follows", stored));
+        tail.raw(HEADER_BYTES);
+        FollowedLog log = new FollowedLog(stored.at(5) == 1, LogHistory.read(tail));
         log.succeeded = stored.at(6) == 1;
         log.diverged = stored.at(7) == 1;
         log.lastChecksum = stored.intAt(8);
         log.parts = stored.intAt(12);
         log.copy = stored.longAt(16);
         log.fork = stored.longAt(24);
-        int epochAt = HEADER_BYTES + log.history.encodedBytes();
-        log.epoch = epochAt + Long.BYTES <= end ? stored.longAt(epochAt) : 0;
+        log.epoch = tail.remaining() >= Long.BYTES ? tail.u64() : 0;
         if (stored.at(4) == GUARDED_VERSION) {
-            int guardAt = Math.min(end, epochAt + Long.BYTES);
-            log.guard = Decoder.decode("guard", stored.slice(guardAt, end - guardAt), ShardGuard::read);
+            log.guard = Decoder.decode("guard", tail.rest(), ShardGuard::read);
         }
         if (log.fork < 0) {
             throw new CorruptFormatException("what a log follows is stored with a fork at entry " + log.fork);

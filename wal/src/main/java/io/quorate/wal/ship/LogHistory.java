@@ -1,9 +1,10 @@
 package io.quorate.wal.ship;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,46 +121,28 @@ public record LogHistory(List<LogLife> lives) {
 
     /** The form that {@link #decode(Bytes)} reads. */
     public Bytes encode() {
-        ByteBuffer out = ByteBuffer.allocate(encodedBytes());
-        encode(out);
-        return Bytes.wrap(out.array());
+        Encoder out = new Encoder(encodedBytes()).u16(life());
+        lives.forEach(life -> out.uuid(life.group()).u64(life.after().value()).flag(life.besides()));
+        return out.toBytes();
     }
 
     /** @throws CorruptFormatException if it is none */
     public static LogHistory decode(Bytes bytes) {
-        return decode(bytes, 0);
+        return read(new Decoder("history of a log", bytes));
     }
 
     int encodedBytes() {
         return Short.BYTES + LogLife.BYTES * life();
     }
 
-    void encode(ByteBuffer into) {
-        into.putShort((short) life());
-        for (LogLife life : lives) {
-            into.putLong(life.group().getMostSignificantBits())
-                    .putLong(life.group().getLeastSignificantBits())
-                    .putLong(life.after().value())
-                    .put((byte) (life.besides() ? 1 : 0));
-        }
-    }
-
     /** @throws CorruptFormatException if there is none at that byte */
-    static LogHistory decode(Bytes bytes, int at) {
-        int count = bytes.length() - at < Short.BYTES ? -1 : (bytes.at(at) & 0xff) << 8 | bytes.at(at + 1) & 0xff;
-        if (count < 0 || count > MOST || bytes.length() - at - Short.BYTES < count * LogLife.BYTES) {
-            throw new CorruptFormatException("no history of a log at byte " + at + " of " + bytes.length());
+    static LogHistory read(Decoder in) {
+        int count = in.u16();
+        if (count > MOST) {
+            throw in.corrupt("it has " + count + " timelines, and the limit is " + MOST);
         }
-        List<LogLife> lives = new ArrayList<>(count);
         try {
-            for (int i = 0; i < count; i++) {
-                int life = at + Short.BYTES + i * LogLife.BYTES;
-                lives.add(new LogLife(
-                        new UUID(bytes.longAt(life), bytes.longAt(life + 8)),
-                        new Lsn(bytes.longAt(life + 16)),
-                        bytes.at(life + 24) == 1));
-            }
-            return new LogHistory(lives);
+            return new LogHistory(in.repeat(count, life -> new LogLife(in.uuid(), new Lsn(in.u64()), in.u8() == 1)));
         } catch (IllegalArgumentException e) {
             throw new CorruptFormatException("history of a log: " + e.getMessage(), e);
         }

@@ -46,10 +46,7 @@ public record ShardGuard(Restriction restriction, Bytes terms) {
 
         public static Swap decode(Bytes payload) {
             return Decoder.decode("change of a guard", payload, in -> {
-                int version = in.u8();
-                if (version != VERSION) {
-                    throw in.corrupt("version " + version + "; this build reads version " + VERSION);
-                }
+                in.version(VERSION);
                 return new Swap(read(in), read(in));
             });
         }

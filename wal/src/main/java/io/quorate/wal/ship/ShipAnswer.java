@@ -1,10 +1,11 @@
 package io.quorate.wal.ship;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -79,23 +80,11 @@ public record ShipAnswer(
     /** The form that {@link #decode} reads. */
     public Bytes encode() {
         Bytes address = Bytes.utf8(leader);
-        Bytes text = Bytes.utf8(message);
-        ByteBuffer out = ByteBuffer.allocate(
-                historyAt(checksum.isPresent()) + history.encodedBytes() + address.length() + text.length());
-        out.put((byte) (checksum.isPresent() ? WITH_CHECKSUM : VERSION))
-                .put((byte) (int) refusal.map(RejectReason::code).orElse(0))
-                .putShort((short) address.length())
-                .putLong(applied.value())
-                .putLong(token)
-                .put((byte) (copying ? 1 : 0));
-        checksum.ifPresent(out::putInt);
-        history.encode(out);
-        out.put(address.buffer()).put(text.buffer());
-        return Bytes.wrap(out.array());
-    }
-
-    private static int historyAt(boolean hasChecksum) {
-        return hasChecksum ? HEADER_BYTES + Integer.BYTES : HEADER_BYTES;
+        Encoder out = new Encoder().u8(checksum.isPresent() ? WITH_CHECKSUM : VERSION);
+        out.u8(refusal.map(RejectReason::code).orElse(0)).u16(address.length());
+        out.u64(applied.value()).u64(token).flag(copying);
+        checksum.ifPresent(out::i32);
+        return out.raw(history.encode()).raw(address).raw(Bytes.utf8(message)).toBytes();
     }
 
     /** @throws CorruptFormatException if it is not intact, or of a newer build */
@@ -103,26 +92,18 @@ public record ShipAnswer(
         if (bytes.length() < HEADER_BYTES || bytes.at(0) < VERSION || bytes.at(0) > WITH_CHECKSUM) {
             throw new CorruptFormatException("no answer of a standby of version 1 or 2: " + bytes);
         }
-        boolean hasChecksum = bytes.at(0) == WITH_CHECKSUM;
-        LogHistory history = LogHistory.decode(bytes, historyAt(hasChecksum));
-        int addressAt = historyAt(hasChecksum) + history.encodedBytes();
-        int textAt = addressAt + (bytes.intAt(0) & 0xffff);
-        if (textAt > bytes.length()) {
-            throw new CorruptFormatException("answer of a standby ends within an address");
-        }
-        int code = bytes.at(1) & 0xff;
-        try {
-            return new ShipAnswer(
-                    code == 0 ? Optional.empty() : Optional.of(RejectReason.ofCode(code)),
-                    bytes.slice(textAt, bytes.length() - textAt).utf8(),
-                    bytes.slice(addressAt, textAt - addressAt).utf8(),
-                    new Lsn(bytes.longAt(4)),
-                    bytes.longAt(12),
-                    bytes.at(20) == 1,
-                    history,
-                    hasChecksum ? OptionalInt.of(bytes.intAt(HEADER_BYTES)) : OptionalInt.empty());
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("answer of a standby: " + e.getMessage(), e);
-        }
+        return Decoder.decode("answer of a standby", bytes, in -> {
+            boolean hasChecksum = in.u8() == WITH_CHECKSUM;
+            Optional<RejectReason> refusal =
+                    Optional.of(in.u8()).filter(code -> code != 0).map(RejectReason::ofCode);
+            int addressBytes = in.u16();
+            Lsn applied = new Lsn(in.u64());
+            long token = in.u64();
+            boolean copying = in.u8() == 1;
+            OptionalInt checksum = hasChecksum ? OptionalInt.of(in.i32()) : OptionalInt.empty();
+            LogHistory history = LogHistory.read(in);
+            String leader = in.raw(addressBytes).utf8();
+            return new ShipAnswer(refusal, in.rest().utf8(), leader, applied, token, copying, history, checksum);
+        });
     }
 }

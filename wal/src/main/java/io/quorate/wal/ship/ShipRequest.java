@@ -1,11 +1,12 @@
 package io.quorate.wal.ship;
 
 import io.quorate.topology.ShardId;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
@@ -51,32 +52,16 @@ public record ShipRequest(ShardId shard, long epoch, long token, Lsn current, Lo
     /** The form that {@link #decode} reads. */
     public Bytes encode() {
         Bytes head = head();
-        byte[] bytes = new byte[head.length() + record.length()];
-        head.copyTo(bytes, 0);
-        record.encoded().copyTo(bytes, head.length());
-        return Bytes.wrap(bytes);
+        Encoder out = new Encoder(head.length() + record.length());
+        return out.raw(head).raw(record.encoded()).toBytes();
     }
 
     /** What of that stands before the record, for a transport that need not copy the two together. */
     public Bytes head() {
         Bytes name = Bytes.utf8(shard.value());
-        int version = epoch == 0 ? WITHOUT_EPOCH : VERSION;
-        ByteBuffer out = ByteBuffer.allocate(nameAt(version) + name.length());
-        out.put((byte) version)
-                .put((byte) name.length())
-                .put((byte) (farewell ? FAREWELL : 0))
-                .put((byte) 0)
-                .putLong(token)
-                .putLong(current.value());
-        if (version == VERSION) {
-            out.putLong(epoch);
-        }
-        out.put(name.buffer());
-        return Bytes.wrap(out.array());
-    }
-
-    private static int nameAt(int version) {
-        return version == WITHOUT_EPOCH ? HEADER_BYTES : HEADER_BYTES + Long.BYTES;
+        Encoder out = new Encoder().u8(epoch == 0 ? WITHOUT_EPOCH : VERSION).u8(name.length());
+        out.u8(farewell ? FAREWELL : 0).u8(0).u64(token).u64(current.value());
+        return (epoch == 0 ? out : out.u64(epoch)).raw(name).toBytes();
     }
 
     /** @throws CorruptFormatException if it is not intact, or of a newer build */
@@ -88,25 +73,14 @@ public record ShipRequest(ShardId shard, long epoch, long token, Lsn current, Lo
         if ((bytes.at(2) & ~FAREWELL) != 0) {
             throw new CorruptFormatException("what was shipped has flags that are not known here: " + bytes.at(2));
         }
-        int nameLength = bytes.at(1) & 0xff;
-        int recordAt = nameAt(version) + nameLength;
-        if (recordAt > bytes.length()) {
-            throw new CorruptFormatException("what was shipped ends within the name of its shard");
-        }
-        LogRecord record = LogRecord.decode(bytes, recordAt);
-        if (recordAt + record.length() != bytes.length()) {
-            throw new CorruptFormatException("what was shipped has bytes behind its record");
-        }
-        try {
+        return Decoder.decode("what was shipped", bytes, in -> {
+            Bytes header = in.raw(HEADER_BYTES);
+            long epoch = version == WITHOUT_EPOCH ? 0 : in.u64();
+            ShardId shard = new ShardId(in.raw(header.at(1)).utf8());
+            LogRecord record = LogRecord.decode(bytes, bytes.length() - in.remaining());
+            in.raw(record.length());
             return new ShipRequest(
-                    new ShardId(bytes.slice(nameAt(version), nameLength).utf8()),
-                    version == WITHOUT_EPOCH ? 0 : bytes.longAt(HEADER_BYTES),
-                    bytes.longAt(4),
-                    new Lsn(bytes.longAt(12)),
-                    record,
-                    bytes.at(2) == FAREWELL);
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("what was shipped: " + e.getMessage(), e);
-        }
+                    shard, epoch, header.longAt(4), new Lsn(header.longAt(12)), record, header.at(2) == FAREWELL);
+        });
     }
 }

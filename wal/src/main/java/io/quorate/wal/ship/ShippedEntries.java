@@ -1,12 +1,12 @@
 package io.quorate.wal.ship;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.segment.EntryFrames;
-import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -83,15 +83,10 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
             bytes = new byte[bodyAt + body.length()];
             body.copyTo(bytes, bodyAt);
         }
-        ByteBuffer out = ByteBuffer.wrap(bytes);
-        out.put((byte) VERSION)
-                .put((byte) (body == plain ? Compression.NONE : compression).ordinal())
-                .putShort((short) 0)
-                .putInt(before)
-                .putInt(plain.length());
-        history.encode(out);
-        out.putShort((short) skipped.size());
-        skipped.stream().sorted().forEach(lsn -> out.putLong(lsn.value()));
+        Encoder head = new Encoder(bodyAt).u8(VERSION).u8((body == plain ? Compression.NONE : compression).ordinal());
+        head.u16(0).i32(before).i32(plain.length()).raw(history.encode()).u16(skipped.size());
+        skipped.stream().sorted().forEach(lsn -> head.u64(lsn.value()));
+        head.view().copyTo(bytes, 0);
         return Bytes.wrap(bytes);
     }
 
@@ -105,24 +100,12 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
         if (bytes.length() < HEADER_BYTES || bytes.at(0) != VERSION || bytes.at(2) != 0 || bytes.at(3) != 0) {
             throw new CorruptFormatException("no shipped entries of version " + VERSION + ": " + bytes);
         }
-        LogHistory history = LogHistory.decode(bytes, HEADER_BYTES);
-        int skipsAt = HEADER_BYTES + history.encodedBytes();
-        int skips = bytes.length() < skipsAt + Short.BYTES
-                ? -1
-                : (bytes.at(skipsAt) & 0xff) << 8 | bytes.at(skipsAt + 1) & 0xff;
-        int at = skipsAt + Short.BYTES + Long.BYTES * skips;
-        if (skips < 0 || at > bytes.length()) {
-            throw new CorruptFormatException("shipped entries end before the first of them");
-        }
-        Bytes body = Compression.open(bytes.at(1), bytes.slice(at, bytes.length() - at), bytes.intAt(8));
-        try {
-            Set<Lsn> skipped = new HashSet<>();
-            for (int i = 0; i < skips; i++) {
-                skipped.add(new Lsn(bytes.longAt(skipsAt + Short.BYTES + Long.BYTES * i)));
-            }
-            return new ShippedEntries(history, bytes.intAt(4), EntryFrames.decode(body), skipped);
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("shipped entries: " + e.getMessage(), e);
-        }
+        return Decoder.decode("shipped entries", bytes, in -> {
+            Bytes header = in.raw(HEADER_BYTES);
+            LogHistory history = LogHistory.read(in);
+            Set<Lsn> skipped = Set.copyOf(in.repeat(in.u16(), lsn -> new Lsn(in.u64())));
+            Bytes body = Compression.open(header.at(1), in.rest(), header.intAt(8));
+            return new ShippedEntries(history, header.intAt(4), EntryFrames.decode(body), skipped);
+        });
     }
 }

@@ -1,10 +1,10 @@
 package io.quorate.wal.ship;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -106,21 +106,12 @@ public record ShippedState(Copy copy, int number, boolean last, boolean appends,
     public Bytes encode(Compression compression) {
         Bytes plain = encodeRows();
         Bytes body = compression.shrink(plain).orElse(plain);
-        byte[] bytes = new byte[HEADER_BYTES + copy.history().encodedBytes() + body.length()];
-        ByteBuffer out = ByteBuffer.wrap(bytes);
-        out.put((byte) VERSION)
-                .put((byte) (body == plain ? Compression.NONE : compression).ordinal())
-                .put((byte) range.keyspace())
-                .put((byte) ((last ? 1 : 0) | (appends ? 2 : 0)))
-                .putInt(number)
-                .putLong(copy.id())
-                .putLong(copy.lsn().value())
-                .putLong(copy.clusterTimeMillis())
-                .putInt(copy.checksum())
-                .putInt(plain.length());
-        copy.history().encode(out);
-        body.copyTo(bytes, out.position());
-        return Bytes.wrap(bytes);
+        Encoder out = new Encoder(HEADER_BYTES + copy.history().encodedBytes() + body.length());
+        out.u8(VERSION).u8((body == plain ? Compression.NONE : compression).ordinal());
+        out.u8(range.keyspace()).u8((last ? 1 : 0) | (appends ? 2 : 0)).i32(number);
+        out.u64(copy.id()).u64(copy.lsn().value()).u64(copy.clusterTimeMillis());
+        out.i32(copy.checksum()).i32(plain.length());
+        return out.raw(copy.history().encode()).raw(body).toBytes();
     }
 
     private Bytes encodeRows() {
@@ -128,18 +119,10 @@ public record ShippedState(Copy copy, int number, boolean last, boolean appends,
         for (Row row : rows) {
             length += row.length();
         }
-        ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(length));
-        put(out, range.from());
-        range.to().ifPresentOrElse(to -> put(out, to), () -> out.putInt(-1));
-        for (Row row : rows) {
-            put(out, row.key());
-            put(out, row.value());
-        }
-        return Bytes.wrap(out.array());
-    }
-
-    private static void put(ByteBuffer out, Bytes bytes) {
-        out.putInt(bytes.length()).put(bytes.buffer());
+        Encoder out = new Encoder(Math.toIntExact(length)).bytes32(range.from());
+        range.to().ifPresentOrElse(out::bytes32, () -> out.i32(-1));
+        rows.forEach(row -> out.bytes32(row.key()).bytes32(row.value()));
+        return out.toBytes();
     }
 
     /** @throws CorruptFormatException if it is not intact, or of a newer build */
@@ -147,55 +130,21 @@ public record ShippedState(Copy copy, int number, boolean last, boolean appends,
         if (bytes.length() < HEADER_BYTES || bytes.at(0) != VERSION || (bytes.at(3) & ~3) != 0) {
             throw new CorruptFormatException("no part of a state of version " + VERSION + ": " + bytes);
         }
-        LogHistory history = LogHistory.decode(bytes, HEADER_BYTES);
-        int at = HEADER_BYTES + history.encodedBytes();
-        Bytes body = Compression.open(bytes.at(1), bytes.slice(at, bytes.length() - at), bytes.intAt(36));
-        try {
-            Copy copy =
-                    new Copy(bytes.longAt(8), history, new Lsn(bytes.longAt(16)), bytes.longAt(24), bytes.intAt(32));
-            Fields fields = new Fields(body);
-            Range range = new Range(bytes.at(2), fields.take().orElseThrow(fields::broken), fields.take());
-            List<Row> rows = new ArrayList<>();
-            while (!fields.isAtEnd()) {
-                rows.add(new Row(
-                        fields.take().orElseThrow(fields::broken), fields.take().orElseThrow(fields::broken)));
-            }
-            return new ShippedState(copy, bytes.intAt(4), (bytes.at(3) & 1) != 0, (bytes.at(3) & 2) != 0, range, rows);
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("part of a state: " + e.getMessage(), e);
-        }
-    }
-
-    /** Texts behind their lengths, one after the other. */
-    private static final class Fields {
-        private final Bytes bytes;
-        private int at;
-
-        Fields(Bytes bytes) {
-            this.bytes = bytes;
-        }
-
-        boolean isAtEnd() {
-            return at == bytes.length();
-        }
-
-        CorruptFormatException broken() {
-            return new CorruptFormatException("part of a state ends or breaks at byte " + at + " of " + bytes.length());
-        }
-
-        Optional<Bytes> take() {
-            int left = bytes.length() - at - Integer.BYTES;
-            int length = left < 0 ? -2 : bytes.intAt(at);
-            if (length < -1 || length > left) {
-                throw broken();
-            }
-            at += Integer.BYTES;
-            if (length == -1) {
-                return Optional.empty();
-            }
-            Bytes field = bytes.slice(at, length);
-            at += length;
-            return Optional.of(field);
-        }
+        return Decoder.decode("part of a state", bytes.slice(4, bytes.length() - 4), in -> {
+            int number = in.i32();
+            long id = in.u64();
+            Lsn lsn = new Lsn(in.u64());
+            long clusterTimeMillis = in.u64();
+            int checksum = in.i32();
+            int plainBytes = in.i32();
+            Copy copy = new Copy(id, LogHistory.read(in), lsn, clusterTimeMillis, checksum);
+            Decoder body = new Decoder("rows of a state", Compression.open(bytes.at(1), in.rest(), plainBytes));
+            Bytes from = body.bytes32();
+            int toBytes = body.i32();
+            Range range =
+                    new Range(bytes.at(2), from, toBytes == -1 ? Optional.empty() : Optional.of(body.raw(toBytes)));
+            List<Row> rows = body.untilEnd(row -> new Row(row.bytes32(), row.bytes32()));
+            return new ShippedState(copy, number, (bytes.at(3) & 1) != 0, (bytes.at(3) & 2) != 0, range, rows);
+        });
     }
 }

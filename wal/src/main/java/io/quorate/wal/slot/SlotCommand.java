@@ -1,10 +1,11 @@
 package io.quorate.wal.slot;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand.Operation;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
@@ -29,7 +30,6 @@ import java.util.Objects;
  */
 public record SlotCommand(Operation operation, String slot, Lsn lsn, long maxBytes, String target, boolean awaited) {
     private static final int VERSION = 1;
-    private static final int HEADER_BYTES = 20;
 
     /** What is done. Codes are on disk: they never change. */
     public enum Operation {
@@ -67,43 +67,20 @@ public record SlotCommand(Operation operation, String slot, Lsn lsn, long maxByt
     /** The form that {@link #decode} reads. */
     public Bytes encode() {
         Bytes name = Bytes.utf8(slot);
-        Bytes where = Bytes.utf8(target);
-        byte[] bytes = new byte[HEADER_BYTES + name.length() + where.length()];
-        ByteBuffer.wrap(bytes)
-                .put((byte) VERSION)
-                .put((byte) operation.ordinal())
-                .putLong(lsn.value())
-                .putLong(maxBytes)
-                .put((byte) (awaited ? 1 : 0))
-                .put((byte) name.length());
-        name.copyTo(bytes, HEADER_BYTES);
-        where.copyTo(bytes, HEADER_BYTES + name.length());
-        return Bytes.wrap(bytes);
+        Encoder out = new Encoder().u8(VERSION).u8(operation.ordinal());
+        out.u64(lsn.value()).u64(maxBytes).flag(awaited);
+        return out.u8(name.length()).raw(name).raw(Bytes.utf8(target)).toBytes();
     }
 
     /** @throws CorruptFormatException if it is none, or of a newer build */
     public static SlotCommand decode(Bytes bytes) {
-        if (bytes.length() <= HEADER_BYTES || bytes.at(0) != VERSION) {
-            throw new CorruptFormatException("no change of a slot of version " + VERSION + ": " + bytes);
-        }
-        int code = bytes.at(1);
-        if (code < 0 || code >= Operation.values().length) {
-            throw new CorruptFormatException("change of a slot with operation " + code + "; written by a newer build?");
-        }
-        int targetAt = HEADER_BYTES + bytes.at(HEADER_BYTES - 1);
-        if (targetAt < HEADER_BYTES || targetAt > bytes.length()) {
-            throw new CorruptFormatException("change of a slot ends within its name");
-        }
-        try {
-            return new SlotCommand(
-                    Operation.values()[code],
-                    bytes.slice(HEADER_BYTES, targetAt - HEADER_BYTES).utf8(),
-                    new Lsn(bytes.longAt(2)),
-                    bytes.longAt(10),
-                    bytes.slice(targetAt, bytes.length() - targetAt).utf8(),
-                    bytes.at(18) == 1);
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("change of a slot: " + e.getMessage(), e);
-        }
+        return Decoder.decode("change of a slot", bytes, in -> {
+            Operation operation = in.version(VERSION).constant(Operation.values());
+            Lsn lsn = new Lsn(in.u64());
+            long maxBytes = in.u64();
+            boolean awaited = in.u8() == 1;
+            String slot = in.raw(in.u8()).utf8();
+            return new SlotCommand(operation, slot, lsn, maxBytes, in.rest().utf8(), awaited);
+        });
     }
 }

@@ -1,12 +1,12 @@
 package io.quorate.wal.slot;
 
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.Slot.Condition;
-import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -178,26 +178,16 @@ public final class Slots {
     }
 
     private Bytes encode() {
-        int length = HEADER_BYTES + Integer.BYTES;
+        Encoder out =
+                new Encoder().i32(MAGIC).i32(VERSION << 24 | byName.size()).u64(since);
         for (Slot slot : byName.values()) {
-            length += SLOT_BYTES
-                    + slot.name().length()
-                    + Bytes.utf8(slot.target()).length();
+            Bytes name = Bytes.utf8(slot.name());
+            Bytes target = Bytes.utf8(slot.target());
+            out.u64(slot.confirmed().value()).u64(slot.maxBytes());
+            out.u8(slot.condition().ordinal()).flag(slot.awaited());
+            out.u8(name.length()).u16(target.length()).raw(name).raw(target);
         }
-        byte[] bytes = new byte[length];
-        ByteBuffer out = ByteBuffer.wrap(bytes);
-        out.putInt(MAGIC).putInt(VERSION << 24 | byName.size()).putLong(since);
-        for (Slot slot : byName.values()) {
-            out.putLong(slot.confirmed().value())
-                    .putLong(slot.maxBytes())
-                    .put((byte) slot.condition().ordinal())
-                    .put((byte) (slot.awaited() ? 1 : 0))
-                    .put((byte) slot.name().length())
-                    .putShort((short) Bytes.utf8(slot.target()).length())
-                    .put(Bytes.utf8(slot.name() + slot.target()).buffer());
-        }
-        out.putInt(Bytes.wrap(bytes).crc32c(0, length - Integer.BYTES));
-        return Bytes.wrap(bytes);
+        return out.checksum().toBytes();
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.quorate.wal.transfer;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.CorruptFormatException;
-import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
@@ -14,7 +14,6 @@ import java.util.UUID;
  */
 public record CheckpointRequest(Step step, UUID group, long transfer, int file, long offset) {
     private static final byte VERSION = 1;
-    private static final int LENGTH = 38;
 
     /** The ordinal is the code on the wire. */
     public enum Step {
@@ -26,41 +25,23 @@ public record CheckpointRequest(Step step, UUID group, long transfer, int file, 
     }
 
     public Bytes encode() {
-        return Bytes.wrap(ByteBuffer.allocate(LENGTH)
-                .put(VERSION)
-                .put((byte) step.ordinal())
-                .putLong(group.getMostSignificantBits())
-                .putLong(group.getLeastSignificantBits())
-                .putLong(transfer)
-                .putInt(file)
-                .putLong(offset)
-                .array());
+        Encoder out = new Encoder().u8(VERSION).u8(step.ordinal());
+        return out.uuid(group).u64(transfer).i32(file).u64(offset).toBytes();
     }
 
     public static CheckpointRequest decode(Bytes bytes) {
-        if (bytes.length() != LENGTH
-                || bytes.at(0) != VERSION
-                || bytes.at(1) < 0
-                || bytes.at(1) >= Step.values().length) {
-            throw new CorruptFormatException("not a checkpoint request of version " + VERSION + ": " + bytes);
-        }
-        UUID group = new UUID(bytes.longAt(2), bytes.longAt(10));
-        return new CheckpointRequest(
-                Step.values()[bytes.at(1)], group, bytes.longAt(18), bytes.intAt(26), bytes.longAt(30));
+        return Decoder.decode("checkpoint request", bytes, in -> {
+            Step step = in.version(VERSION).constant(Step.values());
+            return new CheckpointRequest(step, in.uuid(), in.u64(), in.i32(), in.u64());
+        });
     }
 
     static Bytes withChecksum(Bytes answer) {
-        return Bytes.wrap(ByteBuffer.allocate(answer.length() + Integer.BYTES)
-                .put(answer.buffer())
-                .putInt(answer.crc32c())
-                .array());
+        Encoder out = new Encoder(answer.length() + Integer.BYTES);
+        return out.raw(answer).checksum().toBytes();
     }
 
     static Bytes verified(Bytes answer) {
-        int length = answer.length() - Integer.BYTES;
-        if (length < 0 || answer.crc32c(0, length) != answer.intAt(length)) {
-            throw new CorruptFormatException("a part of a checkpoint arrived with a wrong checksum");
-        }
-        return answer.slice(0, length);
+        return Decoder.verified("a part of a checkpoint", answer);
     }
 }

@@ -52,10 +52,7 @@ public record GuardTerms(
 
     public static GuardTerms decode(Bytes terms) {
         return Decoder.decode("terms of a guard", terms, in -> {
-            int version = in.u8();
-            if (version != VERSION) {
-                throw in.corrupt("version " + version + "; this build reads version " + VERSION);
-            }
+            in.version(VERSION);
             return new GuardTerms(
                     in.uuid(),
                     GuardStage.valueOf(in.text()),

@@ -60,10 +60,7 @@ public final class FactsCodec {
             throw new CorruptFormatException("its checksum is wrong");
         }
         return Decoder.decode("the cluster's facts", bytes.slice(0, end), in -> {
-            int version = in.u8();
-            if (version != VERSION) {
-                throw in.corrupt("it has version " + version + ", and this build reads version " + VERSION);
-            }
+            in.version(VERSION);
             return new ClusterFacts(
                     new Generation(in.counter()),
                     readMap(in, ShardId::new, () -> readShard(in)),

@@ -8,12 +8,16 @@ import io.quorate.statemachine.kv.KvCondition.Absent;
 import io.quorate.statemachine.kv.KvCondition.Present;
 import io.quorate.statemachine.kv.KvCondition.ValueIs;
 import io.quorate.statemachine.kv.KvCondition.VersionIs;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Commands to bytes and back; the format is drawn at {@link KvCommand}. */
 final class KvCommandCodec {
+    /** The version of commands, queries and results. */
+    static final int VERSION = 1;
+
     private static final int PUT = 1;
     private static final int DELETE = 2;
     private static final int TRANSACTION = 3;
@@ -21,18 +25,21 @@ final class KvCommandCodec {
     private static final int VERSION_IS = 2;
     private static final int PRESENT = 3;
     private static final int ABSENT = 4;
-    /** The least that a condition or write takes: kind, key length, one byte of key. */
-    private static final int LEAST_PART_BYTES = 4;
 
     private KvCommandCodec() {}
+
+    /** Writes version and kind; {@code size} is without them. */
+    static Encoder begin(int kind, int size) {
+        return new Encoder(Math.addExact(2, size)).u8(VERSION).u8(kind);
+    }
 
     static Bytes encode(KvCommand command) {
         if (command instanceof Put put) {
             int size = 2 + put.key().length() + put.value().length();
-            return new KvWriter(PUT, size).key(put.key()).raw(put.value()).finish();
+            return begin(PUT, size).bytes16(put.key()).raw(put.value()).toBytes();
         }
         if (command instanceof Delete delete) {
-            return new KvWriter(DELETE, delete.key().length()).raw(delete.key()).finish();
+            return begin(DELETE, delete.key().length()).raw(delete.key()).toBytes();
         }
         if (command instanceof Transaction transaction) {
             return encode(transaction);
@@ -51,16 +58,16 @@ final class KvCommandCodec {
                     ? Math.addExact(size, 4 + put.value().length())
                     : size;
         }
-        KvWriter out = new KvWriter(TRANSACTION, size);
+        Encoder out = begin(TRANSACTION, size);
         out.u16(transaction.conditions().size()).u16(transaction.writes().size());
         transaction.conditions().forEach(condition -> encode(condition, out));
         for (Write write : transaction.writes()) {
-            out.u8(write instanceof Put ? PUT : DELETE).key(write.key());
+            out.u8(write instanceof Put ? PUT : DELETE).bytes16(write.key());
             if (write instanceof Put put) {
-                out.value(put.value());
+                out.bytes32(put.value());
             }
         }
-        return out.finish();
+        return out.toBytes();
     }
 
     private static int detailBytes(KvCondition condition) {
@@ -70,65 +77,57 @@ final class KvCommandCodec {
         return condition instanceof VersionIs ? Long.BYTES : 0;
     }
 
-    private static void encode(KvCondition condition, KvWriter out) {
+    private static void encode(KvCondition condition, Encoder out) {
         if (condition instanceof ValueIs is) {
-            out.u8(VALUE_IS).key(is.key()).value(is.value());
+            out.u8(VALUE_IS).bytes16(is.key()).bytes32(is.value());
         } else if (condition instanceof VersionIs is) {
-            out.u8(VERSION_IS).key(is.key()).i64(is.version());
+            out.u8(VERSION_IS).bytes16(is.key()).u64(is.version());
         } else if (condition instanceof Present present) {
-            out.u8(PRESENT).key(present.key());
+            out.u8(PRESENT).bytes16(present.key());
         } else if (condition instanceof Absent absent) {
-            out.u8(ABSENT).key(absent.key());
+            out.u8(ABSENT).bytes16(absent.key());
         } else {
             throw new AssertionError("unhandled: " + condition);
         }
     }
 
     static KvCommand decode(Bytes bytes) {
-        KvReader in = new KvReader("key-value command", bytes);
-        int kind = in.u8();
-        try {
+        return Decoder.decode("key-value command", bytes, in -> {
+            int kind = in.version(VERSION).u8();
             return switch (kind) {
-                case PUT -> new Put(in.key(), in.rest());
+                case PUT -> new Put(in.bytes16(), in.rest());
                 case DELETE -> new Delete(in.rest());
                 case TRANSACTION -> decodeTransaction(in);
                 default -> throw in.unknownKind(kind);
             };
-        } catch (IllegalArgumentException e) {
-            throw in.contradiction(e);
-        }
+        });
     }
 
-    private static Transaction decodeTransaction(KvReader in) {
+    private static Transaction decodeTransaction(Decoder in) {
         int conditionCount = in.u16();
         int writeCount = in.u16();
-        int atMost = in.left() / LEAST_PART_BYTES;
-        List<KvCondition> conditions = new ArrayList<>(Math.min(conditionCount, atMost));
-        for (int i = 0; i < conditionCount; i++) {
-            conditions.add(decodeCondition(in));
-        }
-        List<Write> writes = new ArrayList<>(Math.min(writeCount, atMost));
-        for (int i = 0; i < writeCount; i++) {
-            int kind = in.u8();
-            if (kind == PUT) {
-                writes.add(new Put(in.key(), in.value()));
-            } else if (kind == DELETE) {
-                writes.add(new Delete(in.key()));
-            } else {
-                throw in.unknownKind(kind);
-            }
-        }
+        List<KvCondition> conditions = in.repeat(conditionCount, KvCommandCodec::decodeCondition);
+        List<Write> writes = in.repeat(writeCount, KvCommandCodec::decodeWrite);
         in.end();
         return new Transaction(conditions, writes);
     }
 
-    private static KvCondition decodeCondition(KvReader in) {
+    private static Write decodeWrite(Decoder in) {
         int kind = in.u8();
         return switch (kind) {
-            case VALUE_IS -> new ValueIs(in.key(), in.value());
-            case VERSION_IS -> new VersionIs(in.key(), in.i64());
-            case PRESENT -> new Present(in.key());
-            case ABSENT -> new Absent(in.key());
+            case PUT -> new Put(in.bytes16(), in.bytes32());
+            case DELETE -> new Delete(in.bytes16());
+            default -> throw in.unknownKind(kind);
+        };
+    }
+
+    private static KvCondition decodeCondition(Decoder in) {
+        int kind = in.u8();
+        return switch (kind) {
+            case VALUE_IS -> new ValueIs(in.bytes16(), in.bytes32());
+            case VERSION_IS -> new VersionIs(in.bytes16(), in.u64());
+            case PRESENT -> new Present(in.bytes16());
+            case ABSENT -> new Absent(in.bytes16());
             default -> throw in.unknownKind(kind);
         };
     }

@@ -2,8 +2,8 @@ package io.quorate.statemachine.kv;
 
 import io.quorate.statemachine.kv.KvQuery.Get;
 import io.quorate.statemachine.kv.KvQuery.Range;
+import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.log.Bytes;
-import java.util.Optional;
 
 /** Queries to bytes and back; the format is drawn at {@link KvQuery}. */
 final class KvQueryCodec {
@@ -14,37 +14,31 @@ final class KvQueryCodec {
 
     static Bytes encode(KvQuery query) {
         if (query instanceof Get get) {
-            return new KvWriter(GET, get.key().length()).raw(get.key()).finish();
+            return KvCommandCodec.begin(GET, get.key().length()).raw(get.key()).toBytes();
         }
         if (query instanceof Range range) {
             Bytes to = range.to().orElse(Bytes.EMPTY);
-            return new KvWriter(RANGE, 7 + range.from().length() + to.length())
+            return KvCommandCodec.begin(RANGE, 7 + range.from().length() + to.length())
                     .i32(range.limit())
-                    .key(range.from())
+                    .bytes16(range.from())
                     .flag(range.to().isPresent())
                     .raw(to)
-                    .finish();
+                    .toBytes();
         }
         throw new AssertionError("unhandled: " + query);
     }
 
     static KvQuery decode(Bytes bytes) {
-        KvReader in = new KvReader("key-value query", bytes);
-        int kind = in.u8();
-        try {
+        return Decoder.decode("key-value query", bytes, in -> {
+            int kind = in.version(KvCommandCodec.VERSION).u8();
             if (kind == GET) {
                 return new Get(in.rest());
             }
             if (kind == RANGE) {
                 int limit = in.i32();
-                Bytes from = in.key();
-                Optional<Bytes> to = in.flag() ? Optional.of(in.rest()) : Optional.empty();
-                in.end();
-                return new Range(from, to, limit);
+                return new Range(in.bytes16(), in.optional(Decoder::rest), limit);
             }
-        } catch (IllegalArgumentException e) {
-            throw in.contradiction(e);
-        }
-        throw in.unknownKind(kind);
+            throw in.unknownKind(kind);
+        });
     }
 }

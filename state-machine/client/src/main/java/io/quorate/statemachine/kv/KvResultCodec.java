@@ -4,10 +4,9 @@ import io.quorate.statemachine.kv.KvResult.Done;
 import io.quorate.statemachine.kv.KvResult.Failed;
 import io.quorate.statemachine.kv.KvResult.Found;
 import io.quorate.statemachine.kv.KvResult.Page;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.CorruptFormatException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /** Results to bytes and back; the format is drawn at {@link KvResult}. */
@@ -24,12 +23,13 @@ final class KvResultCodec {
             return Bytes.EMPTY;
         }
         if (result instanceof Failed failed) {
-            KvWriter out = new KvWriter(FAILED, 3 + bytes(failed.actual()));
-            return optional(failed.actual(), out.u16(failed.condition())).finish();
+            Encoder out = KvCommandCodec.begin(FAILED, 3 + bytes(failed.actual()));
+            out.u16(failed.condition());
+            return out.optional(failed.actual(), KvResultCodec::entry).toBytes();
         }
         if (result instanceof Found found) {
-            return optional(found.entry(), new KvWriter(FOUND, 1 + bytes(found.entry())))
-                    .finish();
+            Encoder out = KvCommandCodec.begin(FOUND, 1 + bytes(found.entry()));
+            return out.optional(found.entry(), KvResultCodec::entry).toBytes();
         }
         if (result instanceof Page page) {
             return encode(page);
@@ -43,9 +43,9 @@ final class KvResultCodec {
         for (KvEntry entry : page.entries()) {
             size = Math.addExact(size, bytes(entry));
         }
-        KvWriter out = new KvWriter(PAGE, size).i32(page.entries().size());
-        page.entries().forEach(entry -> entry(entry, out));
-        return out.flag(page.next().isPresent()).raw(next).finish();
+        Encoder out = KvCommandCodec.begin(PAGE, size).i32(page.entries().size());
+        page.entries().forEach(entry -> entry(out, entry));
+        return out.flag(page.next().isPresent()).raw(next).toBytes();
     }
 
     private static int bytes(KvEntry entry) {
@@ -57,56 +57,28 @@ final class KvResultCodec {
         return entry.isPresent() ? bytes(entry.get()) : 0;
     }
 
-    private static KvWriter optional(Optional<KvEntry> entry, KvWriter out) {
-        out.flag(entry.isPresent());
-        entry.ifPresent(present -> entry(present, out));
-        return out;
-    }
-
-    private static void entry(KvEntry entry, KvWriter out) {
-        out.key(entry.key()).i64(entry.version()).value(entry.value());
+    private static void entry(Encoder out, KvEntry entry) {
+        out.bytes16(entry.key()).u64(entry.version()).bytes32(entry.value());
     }
 
     static KvResult decode(Bytes bytes) {
         if (bytes.isEmpty()) {
             return KvResult.DONE;
         }
-        KvReader in = new KvReader("key-value result", bytes);
-        int kind = in.u8();
-        try {
-            KvResult result =
-                    switch (kind) {
-                        case FAILED -> new Failed(in.u16(), decodeOptional(in));
-                        case FOUND -> new Found(decodeOptional(in));
-                        case PAGE -> decodePage(in);
-                        default -> throw in.unknownKind(kind);
-                    };
-            in.end();
-            return result;
-        } catch (IllegalArgumentException e) {
-            throw in.contradiction(e);
-        }
+        return Decoder.decode("key-value result", bytes, in -> {
+            int kind = in.version(KvCommandCodec.VERSION).u8();
+            return switch (kind) {
+                case FAILED -> new Failed(in.u16(), in.optional(KvResultCodec::decodeEntry));
+                case FOUND -> new Found(in.optional(KvResultCodec::decodeEntry));
+                case PAGE -> new Page(in.repeat(in.i32(), KvResultCodec::decodeEntry), in.optional(Decoder::rest));
+                default -> throw in.unknownKind(kind);
+            };
+        });
     }
 
-    private static Page decodePage(KvReader in) {
-        int count = in.i32();
-        if (count < 0 || count > in.left() / LEAST_ENTRY_BYTES) {
-            throw new CorruptFormatException("key-value page of " + count + " entries in " + in.left() + " bytes");
-        }
-        List<KvEntry> entries = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            entries.add(decodeEntry(in));
-        }
-        return new Page(entries, in.flag() ? Optional.of(in.rest()) : Optional.empty());
-    }
-
-    private static Optional<KvEntry> decodeOptional(KvReader in) {
-        return in.flag() ? Optional.of(decodeEntry(in)) : Optional.empty();
-    }
-
-    private static KvEntry decodeEntry(KvReader in) {
-        Bytes key = in.key();
-        long version = in.i64();
-        return new KvEntry(key, in.value(), version);
+    private static KvEntry decodeEntry(Decoder in) {
+        Bytes key = in.bytes16();
+        long version = in.u64();
+        return new KvEntry(key, in.bytes32(), version);
     }
 }

@@ -3,7 +3,6 @@ package io.quorate.statemachine.logapp;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
-import java.nio.ByteBuffer;
 
 /**
  * Where the kept entries begin and end. Encoded as u8 version 1, u8 0, u64 first, u64 last.
@@ -30,21 +29,11 @@ public record LogBounds(Lsn first, Lsn last) {
 
     /** The form that {@link #decode} reads. */
     public Bytes encode() {
-        ByteBuffer out = ByteBuffer.allocate(BYTES).put(LogFormat.VERSION).put((byte) 0);
-        return Bytes.wrap(out.putLong(first.value()).putLong(last.value()).array());
+        return LogFormat.begin(0, 16).u64(first.value()).u64(last.value()).toBytes();
     }
 
     /** @throws CorruptFormatException if the bytes are no bounds of a known version */
     public static LogBounds decode(Bytes bytes) {
-        if (LogFormat.kind("log bounds", bytes) != 0) {
-            throw new CorruptFormatException("log bounds of unknown kind " + bytes.at(1));
-        }
-        LogFormat.checkLength("log bounds", bytes, BYTES);
-        Lsn first = LogFormat.lsn("log bounds", bytes.longAt(2));
-        try {
-            return new LogBounds(first, LogFormat.lsn("log bounds", bytes.longAt(10)));
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("log bounds: " + e.getMessage(), e);
-        }
+        return LogFormat.answer("log bounds", bytes, in -> new LogBounds(new Lsn(in.u64()), new Lsn(in.u64())));
     }
 }

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.logapp;
 
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
@@ -40,18 +40,12 @@ public sealed interface LogCommand {
 
     default Bytes encode() {
         if (this instanceof Append append) {
-            byte[] bytes = new byte[Math.addExact(2, append.data().length())];
-            bytes[0] = LogFormat.VERSION;
-            bytes[1] = LogFormat.APPEND;
-            append.data().copyTo(bytes, 2);
-            return Bytes.wrap(bytes);
+            Bytes data = append.data();
+            return LogFormat.begin(LogFormat.APPEND, data.length()).raw(data).toBytes();
         }
         if (this instanceof TruncateBelow truncate) {
-            ByteBuffer out = ByteBuffer.allocate(2 + Long.BYTES);
-            out.put(LogFormat.VERSION)
-                    .put(LogFormat.TRUNCATE)
-                    .putLong(truncate.lsn().value());
-            return Bytes.wrap(out.array());
+            Encoder out = LogFormat.begin(LogFormat.TRUNCATE, Long.BYTES);
+            return out.u64(truncate.lsn().value()).toBytes();
         }
         throw new AssertionError("unhandled: " + this);
     }

@@ -1,9 +1,12 @@
 package io.quorate.statemachine.logapp;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
 import java.nio.ByteBuffer;
+import java.util.function.Function;
 
 /** What the log application's messages have in common. */
 final class LogFormat {
@@ -48,5 +51,20 @@ final class LogFormat {
     static Lsn lsnOf(Bytes key) {
         checkLength("key of a log entry", key, Long.BYTES);
         return lsn("key of a log entry", key.longAt(0));
+    }
+
+    static Encoder begin(int kind, int size) {
+        return new Encoder(Math.addExact(2, size)).u8(VERSION).u8(kind);
+    }
+
+    /** Reads an answer, whose kind is 0. */
+    static <T> T answer(String what, Bytes bytes, Function<Decoder, T> reader) {
+        return Decoder.decode(what, bytes, in -> {
+            int kind = in.version(VERSION).u8();
+            if (kind != 0) {
+                throw in.unknownKind(kind);
+            }
+            return reader.apply(in);
+        });
     }
 }

@@ -1,9 +1,10 @@
 package io.quorate.statemachine.logapp;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
-import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
@@ -45,9 +46,8 @@ public sealed interface LogQuery {
 
     default Bytes encode() {
         if (this instanceof Read read) {
-            ByteBuffer out = ByteBuffer.allocate(18).put(LogFormat.VERSION).put(LogFormat.READ);
-            out.putLong(read.from().value()).putInt(read.maxEntries()).putInt(read.maxBytes());
-            return Bytes.wrap(out.array());
+            Encoder out = LogFormat.begin(LogFormat.READ, 16).u64(read.from().value());
+            return out.i32(read.maxEntries()).i32(read.maxBytes()).toBytes();
         }
         if (this instanceof Bounds) {
             return Bytes.wrap(new byte[] {LogFormat.VERSION, LogFormat.BOUNDS});
@@ -57,20 +57,13 @@ public sealed interface LogQuery {
 
     /** @throws CorruptFormatException if the bytes are no query of a known version */
     static LogQuery decode(Bytes bytes) {
-        int kind = LogFormat.kind("log query", bytes);
-        if (kind == LogFormat.BOUNDS) {
-            LogFormat.checkLength("log query for bounds", bytes, 2);
-            return new Bounds();
-        }
-        if (kind != LogFormat.READ) {
-            throw new CorruptFormatException("log query of unknown kind " + kind);
-        }
-        LogFormat.checkLength("log read", bytes, 18);
-        Lsn from = LogFormat.lsn("log read", bytes.longAt(2));
-        try {
-            return new Read(from, bytes.intAt(10), bytes.intAt(14));
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("log query: " + e.getMessage(), e);
-        }
+        return Decoder.decode("log query", bytes, in -> {
+            int kind = in.version(LogFormat.VERSION).u8();
+            return switch (kind) {
+                case LogFormat.READ -> new Read(new Lsn(in.u64()), in.i32(), in.i32());
+                case LogFormat.BOUNDS -> new Bounds();
+                default -> throw in.unknownKind(kind);
+            };
+        });
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.wire;
 
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.util.List;
@@ -21,20 +22,14 @@ public record AdminCall(String operation, Bytes json) {
 
     /** Frame: text operation, u32 length, JSON. */
     public WireMessage encode() {
-        FrameWriter out = Envelope.begin(Envelope.ADMIN_CALL, 300 + json.length());
-        out.text(operation).bytes(json);
+        Encoder out = Envelope.begin(Envelope.ADMIN_CALL, 300 + json.length());
+        out.text16(operation).bytes32(json);
         return Envelope.end(out, 1, List.of());
     }
 
     /** @throws CorruptFormatException if it is not a whole, intact call of a known version */
     public static AdminCall decode(Bytes message) {
-        try {
-            FrameReader in = Envelope.open(message, Envelope.ADMIN_CALL).single();
-            AdminCall call = new AdminCall(in.text(), in.bytes());
-            in.end();
-            return call;
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("administrative call: " + e.getMessage(), e);
-        }
+        return Envelope.open(message, Envelope.ADMIN_CALL)
+                .single("administrative call", in -> new AdminCall(in.text16(), in.bytes32()));
     }
 }

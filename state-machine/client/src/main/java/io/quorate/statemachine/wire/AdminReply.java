@@ -1,5 +1,6 @@
 package io.quorate.statemachine.wire;
 
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.util.List;
@@ -31,11 +32,11 @@ public sealed interface AdminReply {
 
     /** Frame: u8 0, u32 length, JSON; or u8 1, text error, text message. */
     default WireMessage encode() {
-        FrameWriter out = Envelope.begin(Envelope.ADMIN_REPLY, 256);
+        Encoder out = Envelope.begin(Envelope.ADMIN_REPLY, 256);
         if (this instanceof Done done) {
-            out.u8(0).bytes(done.json());
+            out.u8(0).bytes32(done.json());
         } else if (this instanceof Failed failed) {
-            out.u8(1).text(failed.error()).text(failed.message());
+            out.u8(1).text16(failed.error()).text16(failed.message());
         } else {
             throw new AssertionError("unhandled: " + this);
         }
@@ -44,17 +45,13 @@ public sealed interface AdminReply {
 
     /** @throws CorruptFormatException if it is not a whole, intact reply of a known version */
     static AdminReply decode(Bytes message) {
-        try {
-            FrameReader in = Envelope.open(message, Envelope.ADMIN_REPLY).single();
+        Envelope.Opened opened = Envelope.open(message, Envelope.ADMIN_REPLY);
+        return opened.single("administrative reply", in -> {
             int type = in.u8();
             if (type > 1) {
                 throw new CorruptFormatException("administrative reply of unknown type " + type);
             }
-            AdminReply reply = type == 0 ? new Done(in.bytes()) : new Failed(in.text(), in.text());
-            in.end();
-            return reply;
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("administrative reply: " + e.getMessage(), e);
-        }
+            return type == 0 ? new Done(in.bytes32()) : new Failed(in.text16(), in.text16());
+        });
     }
 }

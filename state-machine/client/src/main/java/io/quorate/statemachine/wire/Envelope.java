@@ -1,9 +1,12 @@
 package io.quorate.statemachine.wire;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
@@ -36,8 +39,8 @@ final class Envelope {
     private Envelope() {}
 
     /** A writer with room for the header; the frames are to follow. */
-    static FrameWriter begin(int kind, int capacity) {
-        return new FrameWriter(HEADER_BYTES + capacity)
+    static Encoder begin(int kind, int capacity) {
+        return new Encoder(HEADER_BYTES + capacity)
                 .i32(MAGIC)
                 .u8(VERSION)
                 .u8(kind)
@@ -47,25 +50,29 @@ final class Envelope {
                 .i32(0);
     }
 
-    static WireMessage end(FrameWriter out, int frames, List<Bytes> records) {
-        out.i32At(8, frames).i32At(12, out.size() - HEADER_BYTES);
+    static WireMessage end(Encoder out, int frames, List<Bytes> records) {
+        out.i32At(8, frames).i32At(12, out.view().length() - HEADER_BYTES);
         // The checksum's own place is zero while it is computed.
-        out.i32At(CRC_AT, out.crc32c(0));
+        out.i32At(CRC_AT, out.view().crc32c());
         List<Bytes> parts = new ArrayList<>(1 + records.size());
-        parts.add(out.written());
+        parts.add(out.view());
         parts.addAll(records);
         return WireMessage.of(parts);
     }
 
     /** A message that was taken apart and found intact, except for its records, which check themselves. */
-    record Opened(int frames, FrameReader reader, Bytes records) {
-        /** The reader of a message that has one frame and no records. */
-        FrameReader single() {
+    record Opened(int frames, Bytes body, Bytes records) {
+        <T> List<T> read(String what, Function<Decoder, T> frame) {
+            return Decoder.decode(what, body, in -> in.repeat(frames, frame));
+        }
+
+        /** Reads a message that has one frame and no records. */
+        <T> T single(String what, Function<Decoder, T> frame) {
             if (frames != 1 || !records.isEmpty()) {
                 throw new CorruptFormatException("message of " + frames + " frames and " + records.length()
                         + " bytes of records; expected one frame");
             }
-            return reader;
+            return Decoder.decode(what, body, frame);
         }
     }
 
@@ -73,7 +80,7 @@ final class Envelope {
         if (message.length() < HEADER_BYTES) {
             throw new CorruptFormatException("message of " + message.length() + " bytes, header is " + HEADER_BYTES);
         }
-        FrameReader header = new FrameReader(message.slice(0, HEADER_BYTES));
+        Decoder header = new Decoder("message", message.slice(0, HEADER_BYTES));
         int magic = header.i32();
         if (magic != MAGIC) {
             throw new CorruptFormatException(String.format("message with magic %08x instead of %08x", magic, MAGIC));
@@ -97,9 +104,7 @@ final class Envelope {
         checkCrc(message, length, header.i32());
         int recordsAt = HEADER_BYTES + length;
         return new Opened(
-                frames,
-                new FrameReader(message.slice(HEADER_BYTES, length)),
-                message.slice(recordsAt, message.length() - recordsAt));
+                frames, message.slice(HEADER_BYTES, length), message.slice(recordsAt, message.length() - recordsAt));
     }
 
     private static void checkCrc(Bytes message, int framesLength, int stored) {

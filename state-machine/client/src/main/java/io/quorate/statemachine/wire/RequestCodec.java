@@ -7,6 +7,8 @@ import io.quorate.statemachine.wire.ClientRequest.Ping;
 import io.quorate.statemachine.wire.ClientRequest.QueryGroup;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogRecord;
@@ -60,7 +62,7 @@ public final class RequestCodec {
 
     /** @throws IllegalArgumentException if the message would exceed 2 GiB */
     public static WireMessage encode(List<ClientRequest> requests) {
-        FrameWriter out = Envelope.begin(Envelope.REQUESTS, 64 * requests.size() + 32);
+        Encoder out = Envelope.begin(Envelope.REQUESTS, 64 * requests.size() + 32);
         List<Bytes> records = new ArrayList<>();
         for (ClientRequest request : requests) {
             encode(request, out, records);
@@ -68,7 +70,7 @@ public final class RequestCodec {
         return Envelope.end(out, requests.size(), records);
     }
 
-    private static void encode(ClientRequest request, FrameWriter out, List<Bytes> records) {
+    private static void encode(ClientRequest request, Encoder out, List<Bytes> records) {
         if (request instanceof AppendGroup group) {
             encodeAppends(group, out, records);
         } else if (request instanceof QueryGroup group) {
@@ -77,18 +79,18 @@ public final class RequestCodec {
             out.u8(HELLO).u16(hello.protocol());
             out.uuid(hello.cluster().map(ClusterId::value).orElse(NIL));
         } else if (request instanceof Locate locate) {
-            out.u8(LOCATE).i64(locate.id()).text(locate.shard().value());
+            out.u8(LOCATE).u64(locate.id()).text16(locate.shard().value());
         } else if (request instanceof Ping ping) {
-            out.u8(PING).i64(ping.id());
+            out.u8(PING).u64(ping.id());
         } else {
             throw new AssertionError("unhandled: " + request);
         }
     }
 
-    private static void encodeAppends(AppendGroup group, FrameWriter out, List<Bytes> records) {
+    private static void encodeAppends(AppendGroup group, Encoder out, List<Bytes> records) {
         out.u8(APPENDS)
-                .i64(group.firstId())
-                .text(group.shard().value())
+                .u64(group.firstId())
+                .text16(group.shard().value())
                 .uuid(group.life().orElse(NIL));
         encodeConcern(group.concern(), out);
         int bytes = 0;
@@ -99,18 +101,18 @@ public final class RequestCodec {
         out.i32(group.timeoutMillis()).i32(group.records().size()).i32(bytes);
     }
 
-    private static void encodeQueries(QueryGroup group, FrameWriter out) {
+    private static void encodeQueries(QueryGroup group, Encoder out) {
         out.u8(group.life().isPresent() ? BOUND_QUERIES : QUERIES);
         group.life().ifPresent(out::uuid);
-        out.i64(group.firstId()).text(group.shard().value());
+        out.u64(group.firstId()).text16(group.shard().value());
         encodeConsistency(group.consistency(), out);
         out.i32(group.timeoutMillis()).i32(group.queries().size());
         for (Bytes query : group.queries()) {
-            out.bytes(query);
+            out.bytes32(query);
         }
     }
 
-    private static void encodeConcern(WriteConcern concern, FrameWriter out) {
+    private static void encodeConcern(WriteConcern concern, Encoder out) {
         if (concern instanceof WriteConcern.Majority) {
             out.u8(MAJORITY).i32(0);
         } else if (concern instanceof WriteConcern.One) {
@@ -124,15 +126,15 @@ public final class RequestCodec {
         }
     }
 
-    private static void encodeConsistency(ReadConsistency consistency, FrameWriter out) {
+    private static void encodeConsistency(ReadConsistency consistency, Encoder out) {
         if (consistency instanceof ReadConsistency.Linearizable) {
-            out.u8(LINEARIZABLE).i64(0);
+            out.u8(LINEARIZABLE).u64(0);
         } else if (consistency instanceof ReadConsistency.BoundedStaleness bounded) {
-            out.u8(BOUNDED).i64(bounded.bound().toNanos());
+            out.u8(BOUNDED).u64(bounded.bound().toNanos());
         } else if (consistency instanceof ReadConsistency.Session session) {
-            out.u8(SESSION).i64(session.atLeast().value());
+            out.u8(SESSION).u64(session.atLeast().value());
         } else if (consistency instanceof ReadConsistency.Eventual) {
-            out.u8(EVENTUAL).i64(0);
+            out.u8(EVENTUAL).u64(0);
         } else {
             throw new AssertionError("unhandled: " + consistency);
         }
@@ -144,22 +146,14 @@ public final class RequestCodec {
      * @throws CorruptFormatException if it is not a whole, intact message of a known version
      */
     public static List<ClientRequest> decode(Bytes message) {
-        try {
-            Envelope.Opened opened = Envelope.open(message, Envelope.REQUESTS);
-            RecordReader records = new RecordReader(opened.records());
-            List<ClientRequest> requests = new ArrayList<>(Math.min(opened.frames(), 1024));
-            for (int i = 0; i < opened.frames(); i++) {
-                requests.add(decode(opened.reader(), records));
-            }
-            opened.reader().end();
-            records.end();
-            return requests;
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("request: " + e.getMessage(), e);
-        }
+        Envelope.Opened opened = Envelope.open(message, Envelope.REQUESTS);
+        Decoder records = new Decoder("records of a message", opened.records());
+        List<ClientRequest> requests = opened.read("request", in -> decode(in, records));
+        records.end();
+        return requests;
     }
 
-    private static ClientRequest decode(FrameReader in, RecordReader records) {
+    private static ClientRequest decode(Decoder in, Decoder records) {
         int type = in.u8();
         switch (type) {
             case HELLO:
@@ -171,15 +165,15 @@ public final class RequestCodec {
             case BOUND_QUERIES:
                 return decodeQueries(in, Optional.of(in.uuid()));
             case LOCATE:
-                return new Locate(in.i64(), new ShardId(in.text()));
+                return new Locate(in.u64(), new ShardId(in.text16()));
             case PING:
-                return new Ping(in.i64());
+                return new Ping(in.u64());
             default:
                 throw new CorruptFormatException("request of unknown type " + type);
         }
     }
 
-    private static Hello decodeHello(FrameReader in) {
+    private static Hello decodeHello(Decoder in) {
         int protocol = in.u16();
         return new Hello(protocol, optional(in.uuid()).map(ClusterId::new));
     }
@@ -189,33 +183,44 @@ public final class RequestCodec {
         return id.equals(NIL) ? Optional.empty() : Optional.of(id);
     }
 
-    private static AppendGroup decodeAppends(FrameReader in, RecordReader records) {
-        long firstId = in.i64();
-        ShardId shard = new ShardId(in.text());
+    private static AppendGroup decodeAppends(Decoder in, Decoder records) {
+        long firstId = in.u64();
+        ShardId shard = new ShardId(in.text16());
         Optional<UUID> life = optional(in.uuid());
         WriteConcern concern = decodeConcern(in);
         int timeoutMillis = in.i32();
         int count = in.i32();
-        return new AppendGroup(firstId, shard, life, concern, timeoutMillis, records.next(count, in.i32()));
+        return new AppendGroup(
+                firstId, shard, life, concern, timeoutMillis, decodeRecords(count, records.raw(in.i32())));
     }
 
-    private static QueryGroup decodeQueries(FrameReader in, Optional<UUID> life) {
-        long firstId = in.i64();
-        ShardId shard = new ShardId(in.text());
+    private static List<LogRecord> decodeRecords(int count, Bytes group) {
+        if (count < 1 || count > group.length() / LogRecord.HEADER_BYTES) {
+            throw new CorruptFormatException("group of " + count + " records in " + group.length() + " bytes");
+        }
+        List<LogRecord> records = new ArrayList<>(count);
+        int at = 0;
+        for (int i = 0; i < count; i++) {
+            LogRecord record = LogRecord.decode(group, at);
+            at += record.length();
+            records.add(record);
+        }
+        if (at != group.length()) {
+            throw new CorruptFormatException((group.length() - at) + " bytes after the last record of a group");
+        }
+        return records;
+    }
+
+    private static QueryGroup decodeQueries(Decoder in, Optional<UUID> life) {
+        long firstId = in.u64();
+        ShardId shard = new ShardId(in.text16());
         ReadConsistency consistency = decodeConsistency(in);
         int timeoutMillis = in.i32();
-        int count = in.i32();
-        if (count < 0 || count > in.left() / Integer.BYTES) {
-            throw new CorruptFormatException("group of " + count + " queries in " + in.left() + " bytes");
-        }
-        List<Bytes> queries = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            queries.add(in.bytes());
-        }
+        List<Bytes> queries = in.repeat(in.i32(), Decoder::bytes32);
         return new QueryGroup(firstId, shard, consistency, timeoutMillis, queries, life);
     }
 
-    private static WriteConcern decodeConcern(FrameReader in) {
+    private static WriteConcern decodeConcern(Decoder in) {
         int code = in.u8();
         int n = in.i32();
         if (n != 0 && code != QUORUM) {
@@ -235,9 +240,9 @@ public final class RequestCodec {
         }
     }
 
-    private static ReadConsistency decodeConsistency(FrameReader in) {
+    private static ReadConsistency decodeConsistency(Decoder in) {
         int code = in.u8();
-        long argument = in.i64();
+        long argument = in.u64();
         if (argument != 0 && code != BOUNDED && code != SESSION) {
             throw new CorruptFormatException("read consistency " + code + " with argument " + argument);
         }

@@ -15,13 +15,14 @@ import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -66,74 +67,74 @@ public final class ResponseCodec {
 
     /** @throws IllegalArgumentException if the message would exceed 2 GiB */
     public static WireMessage encode(List<ServerResponse> responses) {
-        FrameWriter out = Envelope.begin(Envelope.RESPONSES, 40 * responses.size() + 32);
+        Encoder out = Envelope.begin(Envelope.RESPONSES, 40 * responses.size() + 32);
         for (ServerResponse response : responses) {
             encode(response, out);
         }
         return Envelope.end(out, responses.size(), List.of());
     }
 
-    private static void encode(ServerResponse response, FrameWriter out) {
+    private static void encode(ServerResponse response, Encoder out) {
         if (response instanceof CommittedRun run) {
             out.u8(COMMITTED)
-                    .i64(run.firstId())
+                    .u64(run.firstId())
                     .i32(run.count())
-                    .i64(run.firstLsn().value());
+                    .u64(run.firstLsn().value());
             encodeResult(run.result(), out);
         } else if (response instanceof ResultRun run) {
-            out.u8(RESULTS).i64(run.firstId()).i64(run.applied().value());
+            out.u8(RESULTS).u64(run.firstId()).u64(run.applied().value());
             out.i32(run.values().size());
-            run.values().forEach(out::bytes);
+            run.values().forEach(out::bytes32);
         } else if (response instanceof DurableRun run) {
-            out.u8(DURABLE).i64(run.firstId()).i32(run.count()).i64(run.epoch()).i64(run.index());
+            out.u8(DURABLE).u64(run.firstId()).i32(run.count()).u64(run.epoch()).u64(run.index());
         } else if (response instanceof RejectedRun run) {
             encodeRejected(run, out);
         } else if (response instanceof IndeterminateRun run) {
-            out.u8(INDETERMINATE).i64(run.firstId()).i32(run.count()).text(run.message());
+            out.u8(INDETERMINATE).u64(run.firstId()).i32(run.count()).text16(run.message());
         } else if (response instanceof CommittedShort shortOf) {
-            out.u8(SHORT).i64(shortOf.id()).i64(shortOf.lsn().value());
+            out.u8(SHORT).u64(shortOf.id()).u64(shortOf.lsn().value());
             encodeResult(shortOf.result(), out);
             out.u16(shortOf.missing().size());
-            shortOf.missing().forEach(out::text);
+            shortOf.missing().forEach(out::text16);
         } else if (response instanceof Location location) {
             encodeLocation(location, out);
         } else if (response instanceof Pong pong) {
-            out.u8(PONG).i64(pong.id());
+            out.u8(PONG).u64(pong.id());
         } else if (response instanceof Welcome welcome) {
             out.u8(WELCOME).u16(welcome.protocol()).uuid(welcome.cluster().value());
-            out.text(welcome.self().toString()).i32(welcome.maxRequests()).i64(welcome.maxBytes());
+            out.text16(welcome.self().toString()).i32(welcome.maxRequests()).u64(welcome.maxBytes());
             out.i32(welcome.maxMessageBytes());
         } else {
             throw new AssertionError("unhandled: " + response);
         }
     }
 
-    private static void encodeResult(ApplyResult result, FrameWriter out) {
-        out.u8(result.refused() ? 1 : 0).bytes(result.value());
+    private static void encodeResult(ApplyResult result, Encoder out) {
+        out.u8(result.refused() ? 1 : 0).bytes32(result.value());
     }
 
-    private static void encodeRejected(RejectedRun run, FrameWriter out) {
-        out.u8(REJECTED).i64(run.firstId()).i32(run.count()).u8(run.reason().code());
-        out.text(run.message()).u8(run.hint().isPresent() ? 1 : 0);
+    private static void encodeRejected(RejectedRun run, Encoder out) {
+        out.u8(REJECTED).u64(run.firstId()).i32(run.count()).u8(run.reason().code());
+        out.text16(run.message()).u8(run.hint().isPresent() ? 1 : 0);
         if (run.hint().isPresent()) {
             LeaderHint hint = run.hint().get();
-            out.i64(hint.epoch()).text(hint.peer().toString()).text(hint.address());
+            out.u64(hint.epoch()).text16(hint.peer().toString()).text16(hint.address());
         }
     }
 
-    private static void encodeLocation(Location location, FrameWriter out) {
+    private static void encodeLocation(Location location, Encoder out) {
         location.floor().ifPresent(floor -> out.u8(GENERATION)
-                .i64(floor.era().value())
-                .i64(floor.generation().value()));
-        out.u8(location.ordering() == Ordering.TOTAL ? LOCATION : MULTI_MASTER).i64(location.id());
-        out.text(location.self().map(PeerId::toString).orElse(""));
+                .u64(floor.era().value())
+                .u64(floor.generation().value()));
+        out.u8(location.ordering() == Ordering.TOTAL ? LOCATION : MULTI_MASTER).u64(location.id());
+        out.text16(location.self().map(PeerId::toString).orElse(""));
         location.life().ifPresent(out::uuid);
-        out.text(location.leader().map(PeerId::toString).orElse(""));
-        out.i64(location.epoch()).i64(location.applied().value());
+        out.text16(location.leader().map(PeerId::toString).orElse(""));
+        out.u64(location.epoch()).u64(location.applied().value());
         out.u16(location.peers().size());
         for (Peer peer : location.peers()) {
-            out.text(peer.id().toString())
-                    .text(peer.address())
+            out.text16(peer.id().toString())
+                    .text16(peer.address())
                     .u8(List.of(ROLES).indexOf(peer.role()));
         }
     }
@@ -144,38 +145,28 @@ public final class ResponseCodec {
      * @throws CorruptFormatException if it is not a whole, intact message of a known version
      */
     public static List<ServerResponse> decode(Bytes message) {
-        try {
-            Envelope.Opened opened = Envelope.open(message, Envelope.RESPONSES);
-            if (!opened.records().isEmpty()) {
-                throw new CorruptFormatException(
-                        "response with " + opened.records().length() + " bytes of records");
-            }
-            List<ServerResponse> responses = new ArrayList<>(Math.min(opened.frames(), 1024));
-            for (int i = 0; i < opened.frames(); i++) {
-                responses.add(decode(opened.reader()));
-            }
-            opened.reader().end();
-            return responses;
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("response: " + e.getMessage(), e);
+        Envelope.Opened opened = Envelope.open(message, Envelope.RESPONSES);
+        if (!opened.records().isEmpty()) {
+            throw new CorruptFormatException("response with " + opened.records().length() + " bytes of records");
         }
+        return opened.read("response", ResponseCodec::decode);
     }
 
-    private static ServerResponse decode(FrameReader in) {
+    private static ServerResponse decode(Decoder in) {
         int type = in.u8();
         switch (type) {
             case COMMITTED:
-                return new CommittedRun(in.i64(), in.i32(), new Lsn(in.i64()), decodeResult(in));
+                return new CommittedRun(in.u64(), in.i32(), new Lsn(in.u64()), decodeResult(in));
             case RESULTS:
-                return decodeResults(in);
+                return new ResultRun(in.u64(), new Lsn(in.u64()), in.repeat(in.i32(), Decoder::bytes32));
             case DURABLE:
-                return new DurableRun(in.i64(), in.i32(), in.i64(), in.i64());
+                return new DurableRun(in.u64(), in.i32(), in.u64(), in.u64());
             case REJECTED:
-                return new RejectedRun(in.i64(), in.i32(), RejectReason.ofCode(in.u8()), in.text(), decodeHint(in));
+                return new RejectedRun(in.u64(), in.i32(), RejectReason.ofCode(in.u8()), in.text16(), decodeHint(in));
             case INDETERMINATE:
-                return new IndeterminateRun(in.i64(), in.i32(), in.text());
+                return new IndeterminateRun(in.u64(), in.i32(), in.text16());
             case SHORT:
-                return new CommittedShort(in.i64(), new Lsn(in.i64()), decodeResult(in), decodeMissing(in));
+                return new CommittedShort(in.u64(), new Lsn(in.u64()), decodeResult(in), decodeMissing(in));
             case LOCATION:
                 return decodeLocation(in, Ordering.TOTAL);
             case MULTI_MASTER:
@@ -183,45 +174,23 @@ public final class ResponseCodec {
             case GENERATION:
                 return decodeGeneration(in);
             case PONG:
-                return new Pong(in.i64());
+                return new Pong(in.u64());
             case WELCOME:
                 return new Welcome(
-                        in.u16(), new ClusterId(in.uuid()), PeerId.parse(in.text()), in.i32(), in.i64(), in.i32());
+                        in.u16(), new ClusterId(in.uuid()), PeerId.parse(in.text16()), in.i32(), in.u64(), in.i32());
             default:
                 throw new CorruptFormatException("response of unknown type " + type);
         }
     }
 
-    private static ApplyResult decodeResult(FrameReader in) {
-        boolean refused = flag(in);
-        Bytes value = in.bytes();
+    private static ApplyResult decodeResult(Decoder in) {
+        boolean refused = in.flag();
+        Bytes value = in.bytes32();
         return !refused && value.isEmpty() ? ApplyResult.OK : new ApplyResult(refused, value);
     }
 
-    private static boolean flag(FrameReader in) {
-        int flag = in.u8();
-        if (flag > 1) {
-            throw new CorruptFormatException("flag is " + flag);
-        }
-        return flag == 1;
-    }
-
-    private static ResultRun decodeResults(FrameReader in) {
-        long firstId = in.i64();
-        Lsn applied = new Lsn(in.i64());
-        int count = in.i32();
-        if (count < 0 || count > in.left() / Integer.BYTES) {
-            throw new CorruptFormatException("run of " + count + " results in " + in.left() + " bytes");
-        }
-        List<Bytes> values = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            values.add(in.bytes());
-        }
-        return new ResultRun(firstId, applied, values);
-    }
-
-    private static Location decodeGeneration(FrameReader in) {
-        GenerationFloor floor = new GenerationFloor(new Generation(in.i64()), new Generation(in.i64()));
+    private static Location decodeGeneration(Decoder in) {
+        GenerationFloor floor = new GenerationFloor(new Generation(in.u64()), new Generation(in.u64()));
         int type = in.u8();
         if (type != LOCATION && type != MULTI_MASTER) {
             throw new CorruptFormatException("a generation is followed by a response of type " + type);
@@ -230,43 +199,27 @@ public final class ResponseCodec {
                 .withFloor(floor);
     }
 
-    private static Location decodeLocation(FrameReader in, Ordering ordering) {
-        long id = in.i64();
+    private static Location decodeLocation(Decoder in, Ordering ordering) {
+        long id = in.u64();
         Optional<PeerId> self = decodePeerId(in);
         Optional<UUID> life = self.isPresent() ? Optional.of(in.uuid()) : Optional.empty();
-        return new Location(id, self, life, decodePeerId(in), in.i64(), new Lsn(in.i64()), decodePeers(in), ordering);
+        return new Location(id, self, life, decodePeerId(in), in.u64(), new Lsn(in.u64()), decodePeers(in), ordering);
     }
 
-    private static Optional<LeaderHint> decodeHint(FrameReader in) {
-        return flag(in) ? Optional.of(new LeaderHint(in.i64(), PeerId.parse(in.text()), in.text())) : Optional.empty();
+    private static Optional<LeaderHint> decodeHint(Decoder in) {
+        return in.optional(hint -> new LeaderHint(in.u64(), PeerId.parse(in.text16()), in.text16()));
     }
 
-    private static Set<String> decodeMissing(FrameReader in) {
-        int count = in.u16();
-        Set<String> missing = new LinkedHashSet<>();
-        for (int i = 0; i < count; i++) {
-            missing.add(in.text());
-        }
-        return missing;
+    private static Set<String> decodeMissing(Decoder in) {
+        return new LinkedHashSet<>(in.repeat(in.u16(), Decoder::text16));
     }
 
-    private static Optional<PeerId> decodePeerId(FrameReader in) {
-        String text = in.text();
+    private static Optional<PeerId> decodePeerId(Decoder in) {
+        String text = in.text16();
         return text.isEmpty() ? Optional.empty() : Optional.of(PeerId.parse(text));
     }
 
-    private static List<Peer> decodePeers(FrameReader in) {
-        int count = in.u16();
-        List<Peer> peers = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            PeerId id = PeerId.parse(in.text());
-            String address = in.text();
-            int role = in.u8();
-            if (role >= ROLES.length) {
-                throw new CorruptFormatException("peer " + id + " with unknown role " + role);
-            }
-            peers.add(new Peer(id, address, ROLES[role]));
-        }
-        return peers;
+    private static List<Peer> decodePeers(Decoder in) {
+        return in.repeat(in.u16(), peer -> new Peer(PeerId.parse(in.text16()), in.text16(), in.constant(ROLES)));
     }
 }

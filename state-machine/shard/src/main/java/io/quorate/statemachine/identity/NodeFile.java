@@ -4,6 +4,7 @@ import io.quorate.statemachine.identity.DataDirectoryException.Problem;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -35,16 +36,11 @@ final class NodeFile {
     private NodeFile() {}
 
     static Bytes encode(NodeIdentity identity) {
-        byte[] name = identity.node().value().getBytes(StandardCharsets.US_ASCII);
-        UUID cluster = identity.cluster().map(ClusterId::value).orElse(new UUID(0, 0));
-        byte[] file = new byte[NAME_AT + name.length + Integer.BYTES];
-        ByteBuffer out = ByteBuffer.wrap(file);
-        out.putLong(MAGIC).putShort((short) VERSION).putShort((short) 0);
-        out.putLong(identity.incarnation().value());
-        out.putLong(cluster.getMostSignificantBits()).putLong(cluster.getLeastSignificantBits());
-        out.put((byte) name.length).put(name);
-        out.putInt(Bytes.wrap(file, 0, out.position()).crc32c());
-        return Bytes.wrap(file);
+        Bytes name = Bytes.utf8(identity.node().value());
+        Encoder out = new Encoder().u64(MAGIC).u16(VERSION).u16(0);
+        out.u64(identity.incarnation().value());
+        out.uuid(identity.cluster().map(ClusterId::value).orElse(new UUID(0, 0)));
+        return out.u8(name.length()).raw(name).checksum().toBytes();
     }
 
     /** @param path named in the message of a refusal */

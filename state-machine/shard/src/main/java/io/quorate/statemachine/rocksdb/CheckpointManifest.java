@@ -1,9 +1,10 @@
 package io.quorate.statemachine.rocksdb;
 
 import io.quorate.statemachine.store.Position;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -69,26 +70,10 @@ record CheckpointManifest(Position position, List<FileEntry> files) {
     }
 
     Bytes encode() {
-        List<Bytes> names = files.stream().map(file -> Bytes.utf8(file.name())).toList();
-        int size = HEADER_BYTES + POSITION_BYTES + 4 + 4;
-        for (Bytes name : names) {
-            size += 2 + name.length() + 8 + 4;
-        }
-        byte[] bytes = new byte[size];
-        ByteBuffer out = ByteBuffer.wrap(bytes);
-        out.putLong(MAGIC).putShort((short) VERSION).putShort((short) 0);
-        out.putInt(crc(bytes, HEADER_CRC_OFFSET)).putLong(0);
-        out.put(position.encode().buffer()).putInt(files.size());
-        for (int i = 0; i < files.size(); i++) {
-            out.putShort((short) names.get(i).length()).put(names.get(i).buffer());
-            out.putLong(files.get(i).sizeBytes()).putInt(files.get(i).crc32c());
-        }
-        out.putInt(crc(bytes, size - 4));
-        return Bytes.wrap(bytes);
-    }
-
-    private static int crc(byte[] bytes, int length) {
-        return Bytes.wrap(bytes, 0, length).crc32c();
+        Encoder out = new Encoder().u64(MAGIC).u16(VERSION).u16(0).checksum().u64(0);
+        out.raw(position.encode()).i32(files.size());
+        files.forEach(file -> out.text16(file.name()).u64(file.sizeBytes()).i32(file.crc32c()));
+        return out.checksum().toBytes();
     }
 
     /** @throws CorruptFormatException if the bytes are no intact manifest of a known version */
@@ -107,34 +92,14 @@ record CheckpointManifest(Position position, List<FileEntry> files) {
                     + "; this build knows versions up to " + VERSION
                     + " without flags: open it with the build that wrote it, or a newer one");
         }
-        int body = bytes.length() - 4;
-        if (in.getInt(body) != bytes.slice(0, body).crc32c()) {
-            throw new CorruptFormatException("checkpoint manifest has a wrong checksum");
-        }
-        return decodeBody(bytes, in);
+        Bytes body = Decoder.verified("checkpoint manifest", bytes);
+        return Decoder.decode("checkpoint manifest", body, CheckpointManifest::decodeBody);
     }
 
-    private static CheckpointManifest decodeBody(Bytes bytes, ByteBuffer in) {
-        try {
-            Position position = Position.decode(bytes.slice(HEADER_BYTES, POSITION_BYTES));
-            in.position(HEADER_BYTES + POSITION_BYTES);
-            FileEntry[] files = new FileEntry[Math.min(in.getInt(), in.remaining())];
-            for (int i = 0; i < files.length; i++) {
-                int length = Short.toUnsignedInt(in.getShort());
-                String name = bytes.slice(in.position(), length).utf8();
-                in.position(in.position() + length);
-                files[i] = new FileEntry(name, in.getLong(), in.getInt());
-            }
-            if (in.remaining() != 4) {
-                throw new CorruptFormatException(
-                        "checkpoint manifest has " + in.remaining() + " bytes after its files");
-            }
-            return new CheckpointManifest(position, List.of(files));
-        } catch (BufferUnderflowException
-                | IndexOutOfBoundsException
-                | NegativeArraySizeException
-                | IllegalArgumentException e) {
-            throw new CorruptFormatException("checkpoint manifest is damaged at byte " + in.position(), e);
-        }
+    private static CheckpointManifest decodeBody(Decoder in) {
+        in.raw(HEADER_BYTES);
+        return new CheckpointManifest(
+                Position.decode(in.raw(POSITION_BYTES)),
+                in.repeat(in.i32(), file -> new FileEntry(in.text16(), in.u64(), in.i32())));
     }
 }

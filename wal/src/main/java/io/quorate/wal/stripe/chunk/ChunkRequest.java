@@ -1,11 +1,11 @@
 package io.quorate.wal.stripe.chunk;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
-import java.nio.ByteBuffer;
 import java.util.Objects;
-import java.util.UUID;
 
 /**
  * What a node is asked to do with chunks. Each may be repeated after any failure. In bytes:
@@ -72,43 +72,19 @@ public record ChunkRequest(Operation operation, ChunkFile file, long number, Byt
 
     /** The form that {@link #decode} reads, but for the frame. */
     public Bytes encodeHeader() {
-        return Bytes.wrap(ByteBuffer.allocate(HEADER_BYTES)
-                .put((byte) VERSION)
-                .put((byte) operation.ordinal())
-                .putShort((short) 0)
-                .putInt(file.seat())
-                .putLong(file.group().getMostSignificantBits())
-                .putLong(file.group().getLeastSignificantBits())
-                .putLong(file.version().value())
-                .putLong(file.epoch().value())
-                .putInt(file.chunkBytes())
-                .putLong(number)
-                .array());
+        Encoder out = new Encoder(HEADER_BYTES).u8(VERSION).u8(operation.ordinal());
+        out.u16(0).i32(file.seat()).uuid(file.group()).u64(file.version().value());
+        return out.u64(file.epoch().value()).i32(file.chunkBytes()).u64(number).toBytes();
     }
 
     /** @throws CorruptFormatException if it is none, or of a newer build */
     public static ChunkRequest decode(Bytes bytes) {
-        if (bytes.length() < HEADER_BYTES || bytes.at(0) != VERSION) {
-            throw new CorruptFormatException("no request for chunks of version " + VERSION + ": " + bytes);
-        }
-        int code = bytes.at(1);
-        if (code < 0 || code >= Operation.values().length) {
-            throw new CorruptFormatException("request " + code + " for chunks; sent by a newer build?");
-        }
-        try {
-            ChunkFile file = new ChunkFile(
-                    new UUID(bytes.longAt(8), bytes.longAt(16)),
-                    new Lsn(bytes.longAt(24)),
-                    bytes.intAt(4),
-                    new Lsn(bytes.longAt(32)),
-                    bytes.intAt(40));
-            return new ChunkRequest(
-                    Operation.values()[code],
-                    file,
-                    bytes.longAt(44),
-                    bytes.slice(HEADER_BYTES, bytes.length() - HEADER_BYTES));
-        } catch (IllegalArgumentException e) {
-            throw new CorruptFormatException("request for chunks: " + e.getMessage(), e);
-        }
+        return Decoder.decode("request for chunks", bytes, in -> {
+            Operation operation = in.version(VERSION).constant(Operation.values());
+            in.u16(); // reserved
+            int seat = in.i32();
+            ChunkFile file = new ChunkFile(in.uuid(), new Lsn(in.u64()), seat, new Lsn(in.u64()), in.i32());
+            return new ChunkRequest(operation, file, in.u64(), in.rest());
+        });
     }
 }

@@ -32,9 +32,7 @@ public final class SessionToken {
         try {
             Bytes bytes = Bytes.wrap(Base64.getUrlDecoder().decode(text));
             return Decoder.decode("session token", bytes, in -> {
-                if (in.u8() != VERSION) {
-                    throw in.corrupt("unknown version");
-                }
+                in.version(VERSION);
                 SessionToken token = new SessionToken(VersionVector.readFrom(in));
                 if (in.counter() != token.checksum()) {
                     throw in.corrupt("wrong checksum");

@@ -1,10 +1,11 @@
 package io.quorate.statemachine.raft.heartbeat;
 
 import io.quorate.topology.ClusterId;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.UUID;
@@ -25,35 +26,18 @@ public final class HeartbeatMessage {
     record Heartbeat(ClusterId cluster, List<Led> groups) {}
 
     static byte[] encode(Heartbeat heartbeat) {
-        ByteBuffer out = ByteBuffer.allocate(1 + 16 + heartbeat.groups().size() * 24);
-        put(out.put(VERSION), heartbeat.cluster().value());
-        heartbeat.groups().forEach(led -> put(out, led.group()).putLong(led.term()));
-        return out.array();
-    }
-
-    private static ByteBuffer put(ByteBuffer out, UUID id) {
-        return out.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+        Encoder out = new Encoder(1 + 16 + heartbeat.groups().size() * 24);
+        out.u8(VERSION).uuid(heartbeat.cluster().value());
+        heartbeat.groups().forEach(led -> out.uuid(led.group()).u64(led.term()));
+        return out.view().toArray();
     }
 
     /** @throws CorruptFormatException if it is none, or one of another version */
     static Heartbeat decode(byte[] message) {
-        ByteBuffer in = ByteBuffer.wrap(message);
-        checkVersion(message);
-        in.get();
-        try {
-            ClusterId cluster = new ClusterId(id(in));
-            List<Led> groups = new ArrayList<>();
-            while (in.hasRemaining()) {
-                groups.add(new Led(id(in), in.getLong()));
-            }
-            return new Heartbeat(cluster, groups);
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new CorruptFormatException("a heartbeat of " + message.length + " bytes is damaged", e);
-        }
-    }
-
-    private static UUID id(ByteBuffer in) {
-        return new UUID(in.getLong(), in.getLong());
+        return Decoder.decode("a heartbeat", Bytes.wrap(message), in -> {
+            ClusterId cluster = new ClusterId(in.version(VERSION).uuid());
+            return new Heartbeat(cluster, in.untilEnd(led -> new Led(in.uuid(), in.u64())));
+        });
     }
 
     static byte[] encodeAnswer(BitSet taken) {
@@ -63,16 +47,7 @@ public final class HeartbeatMessage {
 
     /** @throws CorruptFormatException if it is none, or one of another version */
     static BitSet decodeAnswer(byte[] message) {
-        checkVersion(message);
-        return BitSet.valueOf(ByteBuffer.wrap(message, 1, message.length - 1));
-    }
-
-    private static void checkVersion(byte[] message) {
-        if (message.length == 0 || message[0] != VERSION) {
-            throw new CorruptFormatException("a heartbeat "
-                    + (message.length == 0 ? "without a byte" : "of version " + message[0])
-                    + "; this build knows version "
-                    + VERSION);
-        }
+        Decoder in = new Decoder("the answer to a heartbeat", Bytes.wrap(message));
+        return BitSet.valueOf(in.version(VERSION).rest().buffer());
     }
 }

@@ -1,6 +1,8 @@
 package io.quorate.statemachine.raft.sync;
 
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,7 +12,6 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * An upper bound of what this peer ever applied, and so may have shown to somebody. {@link CommittedFloor} knows it exactly as long as the
@@ -114,16 +115,9 @@ public record AppliedBound(State state, UUID boot, long index) {
 
     /** Durable when it returns. */
     public void write(Path current) throws IOException {
-        ByteBuffer out = ByteBuffer.allocate(BYTES);
-        out.putInt(MAGIC)
-                .putShort(VERSION)
-                .putShort((short) state.ordinal())
-                .putLong(boot.getMostSignificantBits())
-                .putLong(boot.getLeastSignificantBits())
-                .putLong(index)
-                .putLong(0);
-        out.putInt(checksum(out.duplicate().flip()));
-        DurableFiles.writeAtomically(current.resolve(FILE_NAME), out.flip());
+        Encoder out = new Encoder().i32(MAGIC).u16(VERSION).u16(state.ordinal());
+        out.uuid(boot).u64(index).u64(0).checksum();
+        DurableFiles.writeAtomically(current.resolve(FILE_NAME), out.view().buffer());
     }
 
     private static AppliedBound decode(Path file, ByteBuffer in) {
@@ -131,7 +125,7 @@ public record AppliedBound(State state, UUID boot, long index) {
             throw damaged(
                     file, "is none: it has " + in.remaining() + " bytes, not " + BYTES + ", or another beginning");
         }
-        if (in.getInt(BYTES - 4) != checksum(in.duplicate().limit(BYTES - 4))) {
+        if (in.getInt(BYTES - 4) != Bytes.wrap(in).crc32c(0, BYTES - 4)) {
             throw damaged(file, "has another checksum than its content");
         }
         int state = in.getShort(6);
@@ -145,11 +139,5 @@ public record AppliedBound(State state, UUID boot, long index) {
         return new CorruptFormatException(
                 "bound of what was applied, " + file + ", " + what
                         + "; it is needed only to skip entries: remove it and start again, then none that lies in the log now can be skipped");
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 }

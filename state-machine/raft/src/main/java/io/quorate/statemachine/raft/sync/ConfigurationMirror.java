@@ -1,6 +1,8 @@
 package io.quorate.statemachine.raft.sync;
 
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * The checksummed copy of {@code raft-meta.conf}, which has none, in the same directory and replaced atomically. Ratis starts with
@@ -31,11 +32,9 @@ public final class ConfigurationMirror {
 
     /** Durable when it returns, and with it every earlier rename in the directory, such as that of {@code raft-meta.conf}. */
     static void write(Path current, ByteBuffer content, DirectorySync directorySync) throws IOException {
-        ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + content.remaining() + Integer.BYTES);
-        out.putInt(MAGIC).putShort(VERSION).putShort((short) 0).putInt(content.remaining());
-        out.put(content.duplicate());
-        out.putInt(checksum(out.duplicate().flip()));
-        DurableFiles.replace(current.resolve(FILE_NAME), out.flip());
+        Encoder out = new Encoder().i32(MAGIC).u16(VERSION).u16(0);
+        out.bytes32(Bytes.wrap(content)).checksum();
+        DurableFiles.replace(current.resolve(FILE_NAME), out.view().buffer());
         directorySync.sync(current);
     }
 
@@ -60,15 +59,9 @@ public final class ConfigurationMirror {
                     + "; this build knows version " + VERSION);
         }
         if (in.getInt(8) != end - HEADER_BYTES
-                || in.getInt(end) != checksum(in.duplicate().limit(end))) {
+                || in.getInt(end) != Bytes.wrap(in).crc32c(0, end)) {
             throw new CorruptFormatException(file + " has a wrong length or checksum");
         }
         return Optional.of(in.slice(HEADER_BYTES, end - HEADER_BYTES));
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 }

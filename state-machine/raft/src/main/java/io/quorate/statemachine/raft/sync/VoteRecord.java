@@ -1,10 +1,11 @@
 package io.quorate.statemachine.raft.sync;
 
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 
 /**
  * What a peer has promised: the highest term it has seen and whom it voted for in it. Ratis keeps it in {@code raft-meta}, a text
@@ -47,12 +48,8 @@ public record VoteRecord(long term, String votedFor) {
     }
 
     public ByteBuffer encode() {
-        byte[] id = votedFor.getBytes(StandardCharsets.UTF_8);
-        ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + id.length + Integer.BYTES);
-        out.putInt(MAGIC).putShort(VERSION).putShort((short) 0).putLong(term);
-        out.putShort((short) id.length).put(id);
-        out.putInt(checksum(out.duplicate().flip()));
-        return out.flip();
+        Encoder out = new Encoder().i32(MAGIC).u16(VERSION).u16(0).u64(term);
+        return ByteBuffer.wrap(out.text16(votedFor).checksum().view().toArray());
     }
 
     /** @throws CorruptFormatException if the bytes are no intact record of a known version */
@@ -71,7 +68,7 @@ public record VoteRecord(long term, String votedFor) {
                     "vote record of " + in.remaining() + " bytes with a peer id of " + length + " bytes");
         }
         int expected = in.getInt(HEADER_BYTES + length);
-        int actual = checksum(in.duplicate().limit(HEADER_BYTES + length));
+        int actual = Bytes.wrap(in).crc32c(0, HEADER_BYTES + length);
         long term = in.getLong(8);
         if (expected != actual || term < 0 || length > MAX_ID_BYTES) {
             throw new CorruptFormatException(
@@ -80,11 +77,5 @@ public record VoteRecord(long term, String votedFor) {
         byte[] id = new byte[length];
         in.get(HEADER_BYTES, id);
         return new VoteRecord(term, new String(id, StandardCharsets.UTF_8));
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 }

@@ -44,7 +44,7 @@ class HeartbeatMessageTest {
         }
         whole[0]++;
         assertThatThrownBy(() -> HeartbeatMessage.decode(whole)).hasMessageContaining("version 2");
-        assertThatThrownBy(() -> HeartbeatMessage.decodeAnswer(new byte[0])).hasMessageContaining("without a byte");
+        assertThatThrownBy(() -> HeartbeatMessage.decodeAnswer(new byte[0])).hasMessageContaining("it has 0");
     }
 
     @Property

@@ -50,10 +50,7 @@ record AddressTable(AddressClaim own, List<AddressClaim> others) {
             throw new CorruptFormatException("its checksum is wrong");
         }
         return Decoder.decode("a table of addresses", body, in -> {
-            int version = in.u8();
-            if (version != VERSION) {
-                throw in.corrupt("it has version " + version + ", and this build reads version " + VERSION);
-            }
+            in.version(VERSION);
             return new AddressTable(AddressClaim.readFrom(in), in.list(AddressClaim::readFrom));
         });
     }

@@ -47,9 +47,7 @@ record CompareCalls(PeerId self, PeerTransport transport) {
 
     Request read(Bytes request) {
         return Decoder.decode("a comparison call", request, in -> {
-            if (in.u8() != VERSION) {
-                throw in.corrupt("this build knows only version " + VERSION);
-            }
+            in.version(VERSION);
             PeerId sender = PeerId.parse(in.text());
             String recipient = in.text();
             int kind = in.u8();

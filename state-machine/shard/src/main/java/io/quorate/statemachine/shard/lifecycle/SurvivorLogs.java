@@ -92,9 +92,7 @@ final class SurvivorLogs implements PeerTransport.Receiver {
     @Override
     public CompletableFuture<Bytes> answer(Bytes request) {
         Map.Entry<UUID, Long> wanted = Decoder.decode("a read of a survivor's log", request, in -> {
-            if (in.u8() != VERSION) {
-                throw in.corrupt("it is not of version " + VERSION);
-            }
+            in.version(VERSION);
             return Map.entry(in.uuid(), in.number());
         });
         return CompletableFuture.supplyAsync(() -> page(wanted.getKey(), wanted.getValue()), readers);

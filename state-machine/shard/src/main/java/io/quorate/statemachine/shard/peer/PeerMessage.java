@@ -1,9 +1,10 @@
 package io.quorate.statemachine.shard.peer;
 
 import io.quorate.topology.ClusterId;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
@@ -36,16 +37,9 @@ public final class PeerMessage {
     private PeerMessage() {}
 
     static byte[] encode(Call call) {
-        UUID cluster = call.cluster().value();
-        return ByteBuffer.allocate(2 + 5 * Long.BYTES)
-                .put(VERSION)
-                .put((byte) call.operation().ordinal())
-                .putLong(cluster.getMostSignificantBits())
-                .putLong(cluster.getLeastSignificantBits())
-                .putLong(call.group().getMostSignificantBits())
-                .putLong(call.group().getLeastSignificantBits())
-                .putLong(call.index())
-                .array();
+        Encoder out = new Encoder().u8(VERSION).u8(call.operation().ordinal());
+        out.uuid(call.cluster().value()).uuid(call.group()).u64(call.index());
+        return out.view().toArray();
     }
 
     /**
@@ -53,43 +47,25 @@ public final class PeerMessage {
      * @throws CorruptFormatException if it is no call
      */
     static Call decodeCall(byte[] bytes) {
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        try {
-            checkVersion(in.get());
-            int code = in.get();
-            if (code < 0 || code >= Operation.values().length) {
-                throw new UnknownOperationException(code);
+        return Decoder.decode("peer call", Bytes.wrap(bytes), in -> {
+            int code = in.version(VERSION).u8();
+            if (code >= Operation.values().length) {
+                throw new UnknownOperationException((byte) code);
             }
-            ClusterId cluster = new ClusterId(new UUID(in.getLong(), in.getLong()));
-            return new Call(Operation.values()[code], cluster, new UUID(in.getLong(), in.getLong()), in.getLong());
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new CorruptFormatException("peer call of " + bytes.length + " bytes is damaged", e);
-        }
+            Call call = new Call(Operation.values()[code], new ClusterId(in.uuid()), in.uuid(), in.u64());
+            in.rest(); // A later build may add fields.
+            return call;
+        });
     }
 
     static byte[] encodeAnswer(long first, long second, long third) {
-        return ByteBuffer.allocate(1 + 3 * Long.BYTES)
-                .put(VERSION)
-                .putLong(first)
-                .putLong(second)
-                .putLong(third)
-                .array();
+        Encoder out = new Encoder().u8(VERSION);
+        return out.u64(first).u64(second).u64(third).view().toArray();
     }
 
     /** Three numbers, whose meaning the operation gives. */
     static long[] decodeAnswer(byte[] bytes) {
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        try {
-            checkVersion(in.get());
-            return new long[] {in.getLong(), in.getLong(), in.getLong()};
-        } catch (BufferUnderflowException e) {
-            throw new CorruptFormatException("peer answer of " + bytes.length + " bytes is damaged", e);
-        }
-    }
-
-    private static void checkVersion(byte version) {
-        if (version != VERSION) {
-            throw new CorruptFormatException("peer message of version " + version + "; this build knows " + VERSION);
-        }
+        Decoder in = new Decoder("peer answer", Bytes.wrap(bytes)).version(VERSION);
+        return new long[] {in.u64(), in.u64(), in.u64()};
     }
 }

@@ -70,7 +70,7 @@ class PeerMessageTest {
             byte[] forged = call.clone();
             forged[0] = (byte) version;
             if (version != 1) {
-                String named = "version " + (byte) version;
+                String named = "version " + (version & 0xff);
                 assertThatExceptionOfType(CorruptFormatException.class)
                         .isThrownBy(() -> PeerMessage.decodeCall(forged))
                         .withMessageContaining(named);
