@@ -25,9 +25,6 @@ import picocli.CommandLine.Spec;
                     + " bashcompinit && bashcompinit'.",
             "After an upgrade of Quorate, print it again."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  source <(quorate completion)",
             "  quorate completion > ~/.local/share/bash-completion/completions/quorate"

@@ -35,10 +35,7 @@ import picocli.CommandLine.Spec;
             "",
             "With --consensus gossip it writes to five nodes at once, cuts one off, wipes another, and compares their digests."
         },
-        mixinStandardHelpOptions = true,
         commandListHeading = "%nOther demonstrations:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate demo",
             "  quorate demo --input /var/log/syslog --json",

@@ -22,9 +22,6 @@ import picocli.CommandLine.Mixin;
             "Starts three voters and a spare, enables failover, and kills the leader with -9 under load. It then only watches while the"
                     + " spare takes the dead node's place. Exits with 0 only if three voters hold every acknowledged entry again."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate demo failover", "  quorate demo failover --consensus paxos --json"})
 final class DemoFailoverCommand implements Callable<Integer> {
     @Mixin

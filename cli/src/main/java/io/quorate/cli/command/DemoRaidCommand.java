@@ -28,9 +28,6 @@ import picocli.CommandLine.Spec;
                     + " reads the file all the same, rebuilds what was lost on two spares, and checks every chunk. Exits with 0 only if"
                     + " all is equal."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate demo raid", "  quorate demo raid --input backup.tar --json"})
 final class DemoRaidCommand implements Callable<Integer> {
     @Spec

@@ -20,9 +20,6 @@ import picocli.CommandLine.Mixin;
             "The nodes use free ports on the loopback interface, without TLS. A node that you kill is restarted after ten"
                     + " seconds. Ctrl-C stops the nodes and deletes their data, unless --keep is given."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate dev", "  quorate dev --consensus paxos --json", "  quorate dev --keep --directory /tmp/dev"
         })
 final class DevCommand implements Callable<Integer> {

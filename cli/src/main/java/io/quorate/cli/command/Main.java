@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Commands;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ErrorReport;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** Entry point of {@code quorate}. */
 public final class Main {
@@ -55,6 +58,7 @@ public final class Main {
             }
         };
         QuorateCommand.subcommandsFor(arguments).forEach(root::addSubcommand);
+        addHelp(root.getCommandSpec());
         Converters.register(root);
         ErrorReport errors = new ErrorReport();
         root.setParameterExceptionHandler(errors);
@@ -76,5 +80,20 @@ public final class Main {
     /** The same, writing elsewhere. */
     public static CommandLine commandLine(PrintWriter out, PrintWriter err) {
         return commandLine().setOut(out).setErr(err);
+    }
+
+    /** Gives every command the help options and the same headings. */
+    private static void addHelp(CommandSpec command) {
+        if (!command.mixinStandardHelpOptions()) {
+            command.mixinStandardHelpOptions(true);
+        }
+        UsageMessageSpec usage = command.usageMessage().optionListHeading("%nOptions:%n");
+        if (usage.footer().length > 0) {
+            usage.footerHeading("%nExamples:%n");
+        }
+        if (command.userObject() instanceof CommandGroup) {
+            usage.synopsisSubcommandLabel("COMMAND").commandListHeading("%nCommands:%n");
+        }
+        command.subcommands().values().forEach(below -> addHelp(below.getCommandSpec()));
     }
 }

@@ -43,12 +43,7 @@ import picocli.CommandLine.Command;
             "A cluster is a set of nodes (processes). It serves shards, each a log with copies on some of the nodes, of which"
                     + " one leads. A write is acknowledged when a majority has it on disk."
         },
-        mixinStandardHelpOptions = true,
         versionProvider = Version.class,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate demo",
             "  quorate dev",

@@ -21,11 +21,6 @@ import picocli.CommandLine.Mixin;
             "  ratis-tuned     the same, with settings that make small writes faster",
             "--baseline measures the two ratis-* besides the system, twice each, and prints the ratios to them."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate bench append --clients 256 --baseline --json bench.json --html bench.html",
             "  quorate bench read --clients 64 --outstanding 16",
@@ -53,10 +48,7 @@ public final class BenchCommand extends CommandGroup {
                 "",
                 "Prints a table; --json prints or writes the same and more as one object, --html as a page with charts."
             },
-            mixinStandardHelpOptions = true,
             sortOptions = false,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate bench append --clients 256 --baseline",
                 "  quorate bench append --clients 256 --consensus raft,paxos",
@@ -87,10 +79,7 @@ public final class BenchCommand extends CommandGroup {
                 "--consistency and --read-from are those of 'quorate kv get': '--read-from secondary' are linearizable reads on"
                         + " followers. Bare Ratis reads as its leader answers, without a check."
             },
-            mixinStandardHelpOptions = true,
             sortOptions = false,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate bench read --clients 64 --outstanding 16",
                 "  quorate bench read --clients 64 --mode blocking",

@@ -48,10 +48,7 @@ import picocli.CommandLine.Spec;
             "SOFAJRaft is not part of the distribution. Build its server in a source tree with '"
                     + BenchCompareCommand.BUILD + "'. etcd is taken from the PATH."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate bench compare --json compare.json --html compare.html",
             "  quorate bench compare --systems raft,sofajraft --state-machines rocksdb --phases cold,one"

@@ -30,10 +30,7 @@ import picocli.CommandLine.Spec;
             "One client appends 1,000 times a second. Each round begins when all voters have caught up; its gap is the longest time"
                     + " between two acknowledgements."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate bench failover --disturbance kill --rounds 20",
             "  quorate bench failover --consensus raft,paxos",

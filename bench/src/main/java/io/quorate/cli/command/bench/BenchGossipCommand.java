@@ -20,10 +20,7 @@ import picocli.CommandLine.Option;
             "Writes to three node processes at once, first as fast as they answer, then at half that rate while probes are timed. Then"
                     + " it kills one node, writes a backlog to the other two, and starts the node again."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate bench gossip", "  quorate bench gossip --entries 100000 --duration 5s --json"})
 final class BenchGossipCommand implements Callable<Integer> {
     @Mixin

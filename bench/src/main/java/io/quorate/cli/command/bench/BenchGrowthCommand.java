@@ -29,10 +29,7 @@ import picocli.CommandLine.Spec;
             "Each step writes all keys to three nodes, and overwrites random ones with 256 outstanding. After a checkpoint, it measures the idle"
                     + " nodes, and kills and restarts one. It needs Linux, the JDK's jcmd, and about 2 GB of disk for each million keys."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate bench growth --consensus raft,paxos",
             "  quorate bench growth --consensus paxos --shards 100,1000 --keys 100000 --preset many-shards"

@@ -29,10 +29,7 @@ import picocli.CommandLine.Spec;
             "Adds shards with one key each in steps, and measures after each step. At the end it writes to every shard, and fails if one does not"
                     + " commit. It needs Linux and the JDK's jcmd."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate bench idle --consensus raft,paxos",
             "  quorate bench idle --consensus paxos --shards 1,100,1000 --json"

@@ -21,10 +21,7 @@ import picocli.CommandLine.Option;
             "Starts a node process for each chunk of a stripe, and spares. They share one disk, whose own speed is"
                     + " measured for comparison. The last phase appends to a shard with and without a concurrent rebuild."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate bench raid", "  quorate bench raid --redundancy raid1:3 --file-mib 200 --json"})
 final class BenchRaidCommand implements Callable<Integer> {
     @Mixin

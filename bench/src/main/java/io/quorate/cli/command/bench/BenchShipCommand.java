@@ -22,10 +22,7 @@ import picocli.CommandLine.Option;
             "A shard runs in one node process and its standby in another. The standby first receives a backlog, then"
                     + " follows the shard under full load. Both nodes share this machine with the load generator."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate bench ship", "  quorate bench ship --entries 20000 --value-bytes 65536 --json"})
 final class BenchShipCommand implements Callable<Integer> {
     @Mixin

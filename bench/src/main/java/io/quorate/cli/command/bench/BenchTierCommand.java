@@ -23,10 +23,7 @@ import picocli.CommandLine.Option;
                     + " segment: that takes most of the time, and some four times its size on disk. The nodes share this machine and its"
                     + " disk, so the disk is measured in turn: alone, and while the segments are read."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate bench tier", "  quorate bench tier --redundancy raid5:2+1 --value-bytes 65536 --json"})
 final class BenchTierCommand implements Callable<Integer> {
     private static final int MOST_VALUE_BYTES = 1 << 20;

@@ -21,10 +21,7 @@ import picocli.CommandLine.Option;
             "",
             "Appends are compared with a bare loop that makes the same writes and fsyncs, in turn with them."
         },
-        mixinStandardHelpOptions = true,
         sortOptions = false,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate bench wal", "  quorate bench wal --writers 64 --value-bytes 1024 --json"})
 final class BenchWalCommand implements Callable<Integer> {
     @Mixin

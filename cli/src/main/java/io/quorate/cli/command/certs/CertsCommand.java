@@ -7,11 +7,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "certs",
         description = "Makes trial certificates and access tokens.",
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
         footer = {"  quorate certs init tls", "  quorate certs token shop --role writer --save shop.token"},
         subcommands = {CertsInitCommand.class, CertsTokenCommand.class})
 public final class CertsCommand extends CommandGroup {}

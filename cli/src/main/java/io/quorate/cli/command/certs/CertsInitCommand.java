@@ -30,9 +30,6 @@ import picocli.CommandLine.Parameters;
             "Each node gets NODE.crt, NODE.key, and NODE.snippet.yaml to append to its configuration file. The clients' certificates are"
                     + " called operator, writer and reader, after their roles. Certificates last a year. Only you can read the keys, and no file is overwritten."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate certs init tls",
             "  quorate certs init tls --nodes a,b --hosts a=10.0.0.1,b=db2.example.org"

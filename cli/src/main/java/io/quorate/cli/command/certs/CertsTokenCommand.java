@@ -25,9 +25,6 @@ import picocli.CommandLine.Parameters;
             "",
             "The entry holds only the token's hash. Add it under 'tokens' on every node; no restart is needed. Commands take the token with --token-file."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate certs token shop --role writer --save shop.token >> tls/access.yaml")
 final class CertsTokenCommand implements Callable<Integer> {
     @Mixin

@@ -108,9 +108,6 @@ abstract class EvacuationCommand implements Callable<Integer> {
                 "",
                 "Exits with 7 if something could not move; repeat the command to continue. The timeout counts from the last progress."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate nodes replace n3 10.0.0.7:7001", "  quorate nodes replace n3 10.0.0.7:7001 --dry-run"})
     static final class Replace extends EvacuationCommand {
         @Parameters(
@@ -142,9 +139,6 @@ abstract class EvacuationCommand implements Callable<Integer> {
                 "",
                 "Exits with 7 if something could not move; repeat the command to continue. The timeout counts from the last progress."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate nodes drain n3 --dry-run", "  quorate nodes drain n3"})
     static final class Drain extends EvacuationCommand {
         @Override

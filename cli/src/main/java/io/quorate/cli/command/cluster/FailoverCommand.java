@@ -29,11 +29,6 @@ import picocli.CommandLine.Parameters;
             "",
             "It is disabled until you enable it. The policy is stored in the cluster, and the metadata leader applies it."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate failover enable", "  quorate failover status"},
         subcommands = {
             FailoverCommand.Enable.class,

@@ -18,9 +18,6 @@ import picocli.CommandLine.Option;
             "The nodes must run and wait. They get a common cluster id and a metadata shard, which holds the list of nodes and"
                     + " shards. Running it again, after a failure or by mistake, is harmless."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate init --server 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003")
 public final class InitCommand implements Runnable {
     @Mixin

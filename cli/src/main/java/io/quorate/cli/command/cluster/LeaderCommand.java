@@ -24,11 +24,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "leader",
         description = "Shows a shard's leader, transfers leadership, and spreads leaders over the nodes.",
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate leader show orders", "  quorate leader transfer orders n2", "  quorate leader balance"},
         subcommands = {LeaderCommand.Show.class, LeaderCommand.Transfer.class, LeaderCommand.Balance.class})
 public final class LeaderCommand extends CommandGroup {
@@ -36,9 +31,6 @@ public final class LeaderCommand extends CommandGroup {
     @Command(
             name = "show",
             description = "Shows the node that reports itself as a shard's leader.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate leader show orders --json")
     static final class Show extends OnOneShard implements Runnable {
         @Override
@@ -59,9 +51,6 @@ public final class LeaderCommand extends CommandGroup {
     @Command(
             name = "transfer",
             description = "Hands leadership of a shard to the voter on a node. A no-op if it leads already.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate leader transfer orders n2")
     static final class Transfer extends OnOneShard implements Runnable {
         @Parameters(index = "1", paramLabel = "NODE", description = "Name of the node.")
@@ -84,9 +73,6 @@ public final class LeaderCommand extends CommandGroup {
                 "After restarts, a few nodes may lead most shards. Leaders move one at a time, and each move briefly"
                         + " delays that shard's writes. Safe to repeat."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate leader balance --dry-run", "  quorate leader balance"})
     static final class Balance implements Callable<Integer> {
         @Mixin

@@ -29,9 +29,6 @@ import picocli.CommandLine.Mixin;
             "This is the view of the first node in --server that answers. Nodes learn it by gossip, so it needs no leader and no"
                     + " majority, and two sides of a partition disagree. Exits with 0 also if members are dead."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate members", "  quorate members --json | jq '.members[] | select(.state != \"ALIVE\")'"})
 public final class MembersCommand implements Runnable {
     @Mixin

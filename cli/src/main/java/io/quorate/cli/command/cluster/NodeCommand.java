@@ -39,9 +39,6 @@ import picocli.CommandLine.Spec;
             "",
             "A new node formats its data directory and waits until 'quorate init' or 'quorate peers add' makes it part of a cluster."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate node --config config/node.yaml", "  quorate node --config config/node.yaml --check"})
 public final class NodeCommand implements Callable<Integer> {
     @Spec

@@ -38,11 +38,6 @@ import picocli.CommandLine.Spec;
             "A node becomes part of a cluster by 'quorate init', by 'quorate nodes add', or when 'quorate peers add' makes it a member of"
                     + " a shard. It stays on the list, dead or alive, until it is removed here."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate nodes list", "  quorate nodes remove n3 --yes"},
         subcommands = {
             NodesCommand.ListNodes.class,
@@ -62,9 +57,6 @@ public final class NodesCommand extends CommandGroup {
                 "",
                 "Exits with 0 also if some do not answer; see 'quorate status' for that."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate nodes list", "  quorate nodes list --json | jq '.nodes[] | select(.answers | not)'"})
     static final class ListNodes implements Runnable {
         @Mixin
@@ -141,9 +133,6 @@ public final class NodesCommand extends CommandGroup {
                 "",
                 "It can hold chunks of striped files then ('quorate raid'), and new shards may be placed on it. May be repeated."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate nodes add 10.0.0.7:7001")
     static final class Add implements Runnable {
         @Mixin
@@ -182,9 +171,6 @@ public final class NodesCommand extends CommandGroup {
                 "New shards and striped files are spread over as many zones as there are. A node without one counts as a zone of its own. What is"
                         + " there already stays where it is. With DATACENTRE/ZONE they are spread over datacentres first."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate nodes zone n1 rack-a",
                 "  quorate nodes zone n1 east/rack-a",
@@ -235,9 +221,6 @@ public final class NodesCommand extends CommandGroup {
                         + " over zones. With 'none', the node gets no chunks, and the shards' leaders move those it has; 'quorate"
                         + " raid rebuild' does so at once."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate nodes chunks n7 spare", "  quorate nodes chunks n3 none"})
     static final class Chunks implements Runnable {
         @Mixin
@@ -279,9 +262,6 @@ public final class NodesCommand extends CommandGroup {
                         + " starts from its disk therefore serves nothing, and reports why. With an empty data directory it can be"
                         + " added again as a new peer, also under the same name."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate nodes remove n3", "  quorate nodes remove n3 --yes"})
     static final class Remove implements Runnable {
         @Mixin

@@ -30,11 +30,6 @@ import picocli.CommandLine.Parameters;
             "",
             "After a failure, repeat the command to continue."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate peers list orders",
             "  quorate peers add orders 127.0.0.1:7004",
@@ -89,9 +84,6 @@ public final class PeersCommand extends CommandGroup {
     @Command(
             name = "list",
             description = "Lists the members of a shard, as its leader knows them.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate peers list orders")
     static final class ListPeers extends OnShard {
         @Override
@@ -109,9 +101,6 @@ public final class PeersCommand extends CommandGroup {
                 "The node joins the cluster if it is new, catches up as an observer, and then becomes a voter. Progress is"
                         + " shown once a second, and --timeout counts from the last progress."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate peers add orders 127.0.0.1:7004",
                 "  quorate peers add orders 127.0.0.1:7004 --role observer",
@@ -172,9 +161,6 @@ public final class PeersCommand extends CommandGroup {
                 "A node that is dead is removed all the same; what it kept stays on its disk then. Once no shard has it any more,"
                         + " 'quorate nodes remove' takes it out of the cluster."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate peers remove orders n1")
     static final class Remove extends OnShard {
         @Parameters(index = "1", paramLabel = "NODE", description = "Name of the node.")
@@ -190,9 +176,6 @@ public final class PeersCommand extends CommandGroup {
     @Command(
             name = "promote",
             description = "Makes an observer a voter, once it has caught up.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate peers promote orders n4")
     static final class Promote extends OnShard {
         @Parameters(index = "1", paramLabel = "NODE", description = "Name of the node.")

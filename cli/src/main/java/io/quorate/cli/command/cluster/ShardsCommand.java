@@ -35,11 +35,6 @@ import picocli.CommandLine.Parameters;
             "A shard is a replicated log with an application, such as 'kv' (keys and values) or 'log' (entries under"
                     + " their LSN)."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate shards create orders --application kv",
             "  quorate shards list",
@@ -66,9 +61,6 @@ public final class ShardsCommand extends CommandGroup {
             name = "list",
             description =
                     "Lists the shards, their applications and the versions in force, states, engines and members.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate shards list --json")
     static final class ListShards implements Runnable {
         @Mixin
@@ -125,9 +117,6 @@ public final class ShardsCommand extends CommandGroup {
                 "",
                 "Goes on where an interrupted creation stopped; a no-op for a shard that exists with the same application and engine."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate shards create orders --application kv",
                 "  quorate shards create audit --application log --nodes n1,n2,n3",

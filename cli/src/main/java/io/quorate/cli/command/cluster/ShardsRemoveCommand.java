@@ -29,9 +29,6 @@ import picocli.CommandLine.Parameters;
             "Waits until every member has deleted it. One that is down does so when it comes back; one that never does is removed"
                     + " from the cluster with 'quorate nodes remove', after which the removal is done."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate shards remove orders", "  quorate shards remove orders --yes"})
 final class ShardsRemoveCommand implements Runnable {
     @Mixin

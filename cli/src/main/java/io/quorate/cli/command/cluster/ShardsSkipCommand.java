@@ -34,9 +34,6 @@ import picocli.CommandLine.Parameters;
                     + " replicas elect no leader. If it is permanently lost, name it with --without: the others, which must be a"
                     + " majority, continue and remove it from the shard."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate shards skip orders --lsn 4711 --yes",
             "  quorate shards skip orders --lsn 4711 --without n3 --yes"

@@ -29,9 +29,6 @@ import picocli.CommandLine.Parameters;
             "",
             "There is no way back: versions never go down."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate shards upgrade orders --dry-run", "  quorate shards upgrade orders --apply-version 2"})
 final class ShardsUpgradeCommand implements Runnable {
     @Mixin

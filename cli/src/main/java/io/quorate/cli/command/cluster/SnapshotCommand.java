@@ -15,11 +15,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "snapshot",
         description = "Makes a shard's state durable, so that the consensus log up to it can be deleted.",
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate snapshot take orders",
         subcommands = SnapshotCommand.Take.class)
 public final class SnapshotCommand extends CommandGroup {
@@ -35,9 +30,6 @@ public final class SnapshotCommand extends CommandGroup {
                 "",
                 "Exits with 7 if a member failed, with 5 if all did."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate snapshot take orders")
     public static final class Take extends OnOneShard implements Callable<Integer> {
         @Override

@@ -44,9 +44,6 @@ import picocli.CommandLine.Mixin;
                     + "node does not answer or a replica has a problem or is far behind, with 5 if a shard takes no writes, the metadata cannot be read, or there is "
                     + "no cluster yet."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate status", "  quorate status --json | jq '.nodes[].shards[].appliedLsn'"})
 public final class StatusCommand implements Callable<Integer> {
     private static final int SHOWN_PER_CODE = 10;

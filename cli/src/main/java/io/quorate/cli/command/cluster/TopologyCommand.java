@@ -38,11 +38,6 @@ import picocli.CommandLine.Parameters;
             "The file is YAML or JSON, as 'show' prints it. Nodes, shards and routes that it omits stay unchanged. A"
                     + " shard that it names gets exactly the listed members."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate topology show > cluster.yaml",
             "  quorate topology plan cluster.yaml",
@@ -80,9 +75,6 @@ public final class TopologyCommand extends CommandGroup {
                 "",
                 "Comments name the failures that a shard would not survive."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate topology show", "  quorate topology show --json | jq .routes"})
     static final class Show extends OnCluster implements Runnable {
         @Override
@@ -111,9 +103,6 @@ public final class TopologyCommand extends CommandGroup {
                 "Exits with 2 if the file is wrong, naming each line. Weaknesses are no errors. 'quorate topology plan' compares the file with a"
                         + " cluster."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate topology validate cluster.yaml")
     static final class Validate implements Runnable {
         @Mixin
@@ -178,9 +167,6 @@ public final class TopologyCommand extends CommandGroup {
     @Command(
             name = "plan",
             description = "Prints the steps that would make the cluster match a file, and changes nothing.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate topology plan cluster.yaml")
     static final class PlanFile extends OnFile {
         @Override
@@ -202,9 +188,6 @@ public final class TopologyCommand extends CommandGroup {
                         + " longer take writes, so that no key is written to the wrong shard. docs/topology.md shows how to split a"
                         + " shard."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate topology apply cluster.yaml")
     static final class Apply extends OnFile {
         @Option(names = "--yes", description = "Do not ask whether the steps are wanted.")

@@ -28,9 +28,6 @@ import picocli.CommandLine.Parameters;
             "",
             "Exits with 1 if replicas differ, and otherwise with 7 if one could not be compared."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate verify", "  quorate verify orders --json"})
 public final class VerifyCommand implements Callable<Integer> {
     private static final int DIGEST_DIGITS = 16;

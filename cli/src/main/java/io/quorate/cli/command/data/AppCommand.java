@@ -33,11 +33,6 @@ import picocli.CommandLine.Parameters;
             "",
             "The bytes reach the application unchanged. Only the nodes need its jar, under 'applications' in their files."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate app append stock --input command.bin", "  quorate app query stock apples"},
         subcommands = {AppCommand.Append.class, AppCommand.Query.class})
 public final class AppCommand extends CommandGroup {
@@ -106,9 +101,6 @@ public final class AppCommand extends CommandGroup {
                 "",
                 "If the application refuses the command, its reason is the error. --json also gives the LSN."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate app append stock --input command.bin", "  quorate app append stock 01ff --encoding hex"
             })
     static final class Append extends Request {
@@ -123,9 +115,6 @@ public final class AppCommand extends CommandGroup {
     @Command(
             name = "query",
             description = "Sends one query, and prints the application's answer.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate app query stock apples", "  quorate app query stock apples --read-from secondary"})
     static final class Query extends Request {
         @Mixin

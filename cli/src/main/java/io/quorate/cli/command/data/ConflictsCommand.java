@@ -24,11 +24,6 @@ import picocli.CommandLine.Option;
             "A key is in conflict if it has several values, which a shard with '--conflicts siblings' keeps, or if replicas"
                     + " concurrently used it as different types."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate conflicts list carts", "  quorate conflicts resolve carts ann --set apples"},
         subcommands = {ConflictsCommand.ListConflicts.class, ConflictsCommand.Resolve.class})
 public final class ConflictsCommand extends CommandGroup {
@@ -37,9 +32,6 @@ public final class ConflictsCommand extends CommandGroup {
             name = "list",
             description =
                     "Prints the keys that are in conflict at one replica, each with its context and all that it holds.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate conflicts list carts --json")
     static final class ListConflicts extends KvCommand.OnShard {
         @Mixin
@@ -75,9 +67,6 @@ public final class ConflictsCommand extends CommandGroup {
                 "",
                 "With the context that 'conflicts list' printed, only what was listed is replaced, and a later write stays as a sibling."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate conflicts resolve carts ann --set apples",
                 "  quorate conflicts resolve carts visits --keep-type counter"

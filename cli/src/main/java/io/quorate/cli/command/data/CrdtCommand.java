@@ -21,11 +21,6 @@ import picocli.CommandLine.Option;
             "",
             "The first change gives a key its type. 'quorate kv get', 'scan' and 'delete' work on every type."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate crdt counter carts visits --by 5", "  quorate kv get carts visits"},
         subcommands = {CrdtCommand.OfCounter.class, CrdtCommand.OfSet.class, CrdtCommand.OfMap.class})
 public final class CrdtCommand extends CommandGroup {
@@ -37,9 +32,6 @@ public final class CrdtCommand extends CommandGroup {
                 "",
                 "After exit code 4 it may have counted, so repeating the command may count twice."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate crdt counter carts visits --by=-2")
     static final class OfCounter extends KvCommand.OfWriter {
         @Option(
@@ -59,9 +51,6 @@ public final class CrdtCommand extends CommandGroup {
     @Command(
             name = "set",
             description = "Adds elements to a set and drops others. An addition wins over a concurrent drop.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate crdt set carts ann --add apples --add pears --drop plums")
     static final class OfSet extends KvCommand.OfWriter {
         @Option(
@@ -93,9 +82,6 @@ public final class CrdtCommand extends CommandGroup {
             name = "map",
             description =
                     "Sets fields of a map and drops others. Of two concurrent values for a field, the later one wins.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate crdt map carts bob --put apples=3 --drop pears")
     static final class OfMap extends KvCommand.OfWriter {
         @Option(

@@ -57,11 +57,6 @@ import picocli.CommandLine.Parameters;
             "A command that writes is a client of its own: it opens a writer session and closes it, which are entries of the log, too. "
                     + "So one put takes three LSNs; a program's client opens one session for all that it writes."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate kv put orders k1 v1",
             "  quorate kv get orders k1",
@@ -194,9 +189,6 @@ public final class KvCommand extends CommandGroup {
     @Command(
             name = "put",
             description = "Sets a key to a value.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate kv put orders k1 v1",
                 "  quorate kv put orders k1 v1 --concern all",
@@ -220,9 +212,6 @@ public final class KvCommand extends CommandGroup {
                 "",
                 "A pipe or a file gets the value byte for byte, and a line end. A terminal gets control characters escaped."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate kv get orders k1",
                 "  quorate kv get orders k1 --consistency bounded=1s --read-from secondary-preferred"
@@ -268,9 +257,6 @@ public final class KvCommand extends CommandGroup {
     @Command(
             name = "delete",
             description = "Removes a key; a no-op if there is none.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate kv delete orders k1")
     static final class Delete extends OfWriter {
         @Override
@@ -287,9 +273,6 @@ public final class KvCommand extends CommandGroup {
                 "",
                 "Exits with 3 and prints the actual value if it is not; nothing has changed then."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate kv cas orders k1 --expect v1 --set v2",
                 "  quorate kv cas orders k1 --expect-absent --set v1",
@@ -354,9 +337,6 @@ public final class KvCommand extends CommandGroup {
                 "Control characters, backslashes and bytes that are not UTF-8 are escaped, also in a pipe. Each page is printed "
                         + "when it arrives, so a scan that fails has printed the keys before the failure."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate kv scan orders --prefix k --limit 100", "  quorate kv scan orders --json"})
     static final class Scan extends OnShard {
         @Mixin

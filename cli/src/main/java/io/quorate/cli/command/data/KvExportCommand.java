@@ -31,9 +31,6 @@ import picocli.CommandLine.Option;
             "",
             "The file holds what one replica has. Writes that are made meanwhile may or may not be in it."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate kv export carts --save carts.export")
 final class KvExportCommand extends OnOneShard implements Callable<Integer> {
     @Mixin

@@ -40,9 +40,6 @@ import picocli.CommandLine.Spec;
             "Each key of the file replaces what the shard holds under it, and other keys stay. The whole file is checked before anything"
                     + " is written. After a failure, repeat the command at the same replica."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate kv load carts --input carts.export --concern all")
 final class KvLoadCommand extends OnOneShard implements Callable<Integer> {
     @Spec

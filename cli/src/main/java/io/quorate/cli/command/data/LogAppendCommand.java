@@ -46,9 +46,6 @@ import picocli.CommandLine.Spec;
             "With --framed each entry is preceded by its length as 4 bytes, big-endian, and may hold any bytes. Input that ends within "
                     + "an entry ends the command with 2, after the entries before it; the message counts them."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate log append audit --input events.txt",
             "  quorate log append audit --input events.txt --skip 1200",

@@ -11,11 +11,6 @@ import picocli.CommandLine.Command;
             "",
             "LSNs are dense within a shard, but some belong to the system (writer sessions): those have no entry."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate log append audit --input events.txt",
             "  cat events.txt | quorate log append audit --input -",

@@ -48,9 +48,6 @@ import picocli.CommandLine.Spec;
                     + " error. With --json it prints one object per line. It fails once the shard is removed, even if another"
                     + " gets its name."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate log tail audit --from 1", "  quorate log tail audit --from 1000 --follow --lsn"})
 final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     private static final long POLL_MILLIS = 100;

@@ -47,9 +47,6 @@ import picocli.CommandLine.Parameters;
                     + " mirror's position is stored in the target, under keys that begin with " + KvMirror.POSITIONS
                     + "."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate mirror orders b1:7001,b2:7001,b3:7001 --prefix eu/ --server a1:7001",
             "  quorate mirror orders 127.0.0.1:7001 --into orders-copy --once"

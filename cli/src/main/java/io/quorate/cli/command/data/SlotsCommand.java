@@ -26,11 +26,6 @@ import picocli.CommandLine.Parameters;
             "A slot is kept by the shard itself, so that it survives failovers and restarts. Read with 'quorate log tail SHARD --slot"
                     + " NAME'."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate slots create orders billing --max-bytes 10000000000",
             "  quorate log tail orders --slot billing --follow",
@@ -53,9 +48,6 @@ public final class SlotsCommand extends CommandGroup {
                 "",
                 "The log is removed in whole segments, so that a slot may hold back some more than it needs."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate slots list orders")
     static final class ListSlots extends OnOneShard implements Runnable {
         @Override
@@ -120,9 +112,6 @@ public final class SlotsCommand extends CommandGroup {
                 "A slot that retains more than --max-bytes is invalidated, and its reader must start again. Without a"
                         + " limit, a reader that never returns fills the disks of all members."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate slots create orders billing --max-bytes 10000000000")
     static final class Create extends OnOneSlot {
         @Option(
@@ -156,9 +145,6 @@ public final class SlotsCommand extends CommandGroup {
     @Command(
             name = "confirm",
             description = "Confirms that a slot's reader has all entries up to an LSN, so that they can be deleted.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate slots confirm orders billing 120000")
     static final class Confirm extends OnOneSlot {
         @Parameters(
@@ -183,9 +169,6 @@ public final class SlotsCommand extends CommandGroup {
     @Command(
             name = "pause",
             description = "Stops all reading from a slot; the log is held back as before.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate slots pause orders billing")
     static final class Pause extends OnOneSlot {
         @Override
@@ -203,9 +186,6 @@ public final class SlotsCommand extends CommandGroup {
     @Command(
             name = "resume",
             description = "Resumes reading from a paused slot.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate slots resume orders billing")
     static final class Resume extends OnOneSlot {
         @Override
@@ -223,9 +203,6 @@ public final class SlotsCommand extends CommandGroup {
     @Command(
             name = "drop",
             description = "Removes a slot, and releases the log that it retained.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate slots drop orders billing --yes")
     static final class Drop extends OnOneSlot {
         @Option(names = "--yes", description = "Do not ask whether its reader is gone.")

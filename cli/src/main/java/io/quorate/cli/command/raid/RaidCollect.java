@@ -13,9 +13,6 @@ import picocli.CommandLine.Command;
             "",
             "A file that is being written is left alone for a day."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate raid collect orders")
 final class RaidCollect extends OnObjects implements Runnable {
     @Override

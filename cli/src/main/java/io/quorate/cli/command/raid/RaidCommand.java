@@ -15,11 +15,6 @@ import picocli.CommandLine.Command;
             "Redundancy: raid0:K (none), raid1:COPIES, raid10:KxCOPIES, raid5:K+1, raid6:K+2, rs:K+M. K+M nodes are needed, and any M may"
                     + " be lost, as long as the shard and the metadata shard keep a majority of their voters."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate raid put orders backup backup.tar --redundancy raid6:4+2",
             "  quorate raid status orders",

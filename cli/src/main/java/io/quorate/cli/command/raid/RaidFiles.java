@@ -104,9 +104,6 @@ final class RaidFiles {
                 "The file becomes visible once all of it is durable. If a node fails before that, the write fails, and an"
                         + " existing file of that name stays."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  quorate raid put orders backup/monday backup.tar",
                 "  quorate raid put orders backup/monday backup.tar --redundancy rs:10+4 --replace"
@@ -134,9 +131,6 @@ final class RaidFiles {
     @Command(
             name = "get",
             description = "Reads a striped file, with as many nodes missing as its redundancy allows.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate raid get orders backup/monday --save backup.tar")
     static final class Get extends OnOneFile {
         @Option(
@@ -178,9 +172,6 @@ final class RaidFiles {
     @Command(
             name = "delete",
             description = "Removes a striped file. The next 'quorate raid collect' deletes its chunks.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate raid delete orders backup/monday --yes")
     static final class Delete extends OnOneFile {
         @Option(names = "--yes", description = "Do not ask before deleting it.")
@@ -206,9 +197,6 @@ final class RaidFiles {
                 "",
                 "The old chunks take up space until the next 'quorate raid collect'."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate raid convert orders backup/monday --redundancy raid5:4+1")
     static final class Convert extends OnOneFile {
         @Mixin

@@ -22,9 +22,6 @@ import picocli.CommandLine.Parameters;
             "",
             "held: there. lost: the node answers and does not have them. silent: the node does not answer."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate raid locate orders backup/monday")
 final class RaidLocate extends OnObjects implements Runnable {
     @Parameters(

@@ -32,9 +32,6 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 7 if some chunks could not be written, or lie on a node that is waited for."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate raid rebuild orders",
             "  quorate raid rebuild orders --without n3 --spares n7 --max-rate 50MiB"

@@ -17,9 +17,6 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 7 if something is wrong that it could not repair: for chunks that a node lacks there is 'quorate raid rebuild'."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate raid scrub orders --max-rate 100MiB")
 final class RaidScrub extends OnObjects implements Callable<Integer> {
     @Option(

@@ -16,9 +16,6 @@ import picocli.CommandLine.Option;
             "Writes continue meanwhile. The file belongs to SHARD and is lost with it, so keep a backup in another"
                     + " shard than its source (--of)."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate raid snapshot orders state/monday",
             "  quorate raid snapshot backups orders/monday --of orders --redundancy rs:10+4"

@@ -24,9 +24,6 @@ import picocli.CommandLine.Command;
             "",
             "Exits with 7 if chunks are missing or a node does not answer."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate raid status orders")
 final class RaidStatus extends OnObjects implements Callable<Integer> {
     /** As it is printed as JSON. */

@@ -20,9 +20,6 @@ import picocli.CommandLine.Option;
                     + " delete their copies at the next checkpoint after all chunks are durable. The newest segments, of about"
                     + " 64 MiB each, stay as copies."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate raid tier orders --redundancy raid6:4+2 --copies 1GiB", "  quorate raid tier orders --off"
         })
 final class RaidTier extends OnObjects implements Runnable {

@@ -42,11 +42,6 @@ import picocli.CommandLine.Parameters;
             "The leader archives committed entries asynchronously. While the archive is unavailable, the cluster"
                     + " retains the log. 'quorate restore' creates a shard from an archive."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate archive start orders /mnt/archive/orders --keep 720h",
             "  quorate archive list /mnt/archive/orders",
@@ -74,9 +69,6 @@ public final class ArchiveCommand extends CommandGroup {
                 "First each voter writes and deletes a small object there. The command is refused if the leader cannot, and warns of"
                         + " other voters that cannot."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate archive start orders /mnt/archive/orders --flush 10s --keep 720h")
     static final class Start extends OnOneShard implements Runnable {
         @Parameters(
@@ -165,9 +157,6 @@ public final class ArchiveCommand extends CommandGroup {
     @Command(
             name = "stop",
             description = "Stops archiving a shard, and keeps the archive.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate archive stop orders --yes")
     static final class Stop extends OnOneShard implements Runnable {
         @Option(names = "--yes", description = "Do not ask before stopping.")
@@ -208,9 +197,6 @@ public final class ArchiveCommand extends CommandGroup {
     @Command(
             name = "list",
             description = "Shows what an archive can restore.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate archive list /mnt/archive/orders --json")
     static final class ListPieces implements Runnable {
         @Mixin
@@ -269,9 +255,6 @@ public final class ArchiveCommand extends CommandGroup {
     @Command(
             name = "verify",
             description = "Reads a whole archive and checks its integrity, without restoring it.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate archive verify /mnt/archive/orders")
     static final class Verify implements Callable<Integer> {
         @Mixin

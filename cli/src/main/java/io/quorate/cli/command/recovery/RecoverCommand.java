@@ -29,9 +29,6 @@ import picocli.CommandLine.Option;
             "Keep all survivors running; no leader is needed. It is refused if a lost node answers, or another node does not. After a"
                     + " failure or a crash, repeat it. The exit code is 7 if a shard has no survivor or could not be recovered."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate recover --lost n2,n3 --dry-run", "  quorate recover --lost n2,n3 --yes"})
 public final class RecoverCommand implements Callable<Integer> {
     @Mixin

@@ -41,9 +41,6 @@ import picocli.CommandLine.Option;
             "",
             "Refused if the shard exists, unless --resume continues an incomplete restore."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate restore orders --archive /mnt/archive/orders",
             "  quorate restore orders-before --archive /mnt/archive/orders --to-time 2026-12-18T09:59:00Z",

@@ -31,11 +31,6 @@ import picocli.CommandLine.Parameters;
             "A node sets a replica aside, instead of deleting it, if it must not serve but may hold writes that the cluster lacks."
                     + " The cluster is degraded until the replica is discarded."
         },
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate salvage list",
         subcommands = {SalvageCommand.ListAll.class, SalvageCommand.Read.class, SalvageCommand.Discard.class})
 public final class SalvageCommand extends CommandGroup {
@@ -85,9 +80,6 @@ public final class SalvageCommand extends CommandGroup {
     @Command(
             name = "list",
             description = "Lists the replicas that were set aside, each with its id and the reason.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = {"  quorate salvage list", "  quorate salvage list --data-directory /var/lib/quorate"})
     static final class ListAll extends OnSource {
         @Override
@@ -128,9 +120,6 @@ public final class SalvageCommand extends CommandGroup {
                 "",
                 "Exits with 7 if a part of the replica's log could not be read."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate salvage read orders-n2-5f3a9c01 --save orders.jsonl")
     static final class Read extends OnSource {
         @Parameters(paramLabel = "ID", description = "The id that 'quorate salvage list' prints.")
@@ -165,9 +154,6 @@ public final class SalvageCommand extends CommandGroup {
     @Command(
             name = "discard",
             description = "Deletes a set-aside replica permanently, and its report in the status.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate salvage discard orders-n2-5f3a9c01 --yes")
     static final class Discard extends OnSource {
         @Parameters(paramLabel = "ID", description = "The id that 'quorate salvage list' prints.")

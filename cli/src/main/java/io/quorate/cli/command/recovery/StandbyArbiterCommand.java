@@ -35,11 +35,6 @@ import picocli.CommandLine.Parameters;
             "The primary serves only while it holds a lease from its standby or from the arbiter, a kv shard of a third cluster. When neither hears"
                     + " from the primary, the standby is promoted. Writes that it has not received are lost."
         },
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate standby arbiter set orders c1:7001 --server a1:7001",
         subcommands = {
             StandbyArbiterCommand.SetArbiter.class,
@@ -54,9 +49,6 @@ final class StandbyArbiterCommand extends CommandGroup {
                 "",
                 "All three sites must answer. An earlier arbiter is replaced. Run this again after each promotion."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate standby arbiter set orders c1:7001 --promote-after 30s --server a1:7001")
     static final class SetArbiter extends OnOneShard implements Callable<Integer> {
         @Parameters(
@@ -111,9 +103,6 @@ final class StandbyArbiterCommand extends CommandGroup {
                 "",
                 "Exits with 7 if there is a problem."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate standby arbiter status orders --server b1:7001")
     static final class ShowArbiter extends OnOneShard implements Callable<Integer> {
         @Override
@@ -130,9 +119,6 @@ final class StandbyArbiterCommand extends CommandGroup {
                 "",
                 "A primary needs an answer from its standby or from its arbiter. The other side follows when it learns of the removal."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate standby arbiter remove orders --server a1:7001 --yes")
     static final class RemoveArbiter extends OnOneShard implements Callable<Integer> {
         @Option(

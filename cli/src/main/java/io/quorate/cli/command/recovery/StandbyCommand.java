@@ -45,11 +45,6 @@ import picocli.CommandLine.Parameters;
             "",
             "Create the standby in its cluster, attach it in the primary's. --server names the cluster that a command is for."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate standby create orders --server b1:7001",
             "  quorate standby attach orders b1:7001,b2:7001,b3:7001 --server a1:7001",
@@ -75,9 +70,6 @@ public final class StandbyCommand extends CommandGroup {
                 "",
                 "A no-op if it exists as a standby already."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate standby create orders --application kv --server b1:7001")
     static final class Create extends OnOneShard implements Runnable {
         @Option(
@@ -127,9 +119,6 @@ public final class StandbyCommand extends CommandGroup {
                 "If the standby's nodes set promoteStandbysAfter, it promotes itself after receiving nothing for that"
                         + " long."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate standby attach orders b1:7001,b2:7001,b3:7001 --compress zstd")
     static final class Attach extends OnOneShard implements Runnable {
         @Parameters(
@@ -203,9 +192,6 @@ public final class StandbyCommand extends CommandGroup {
     @Command(
             name = "list",
             description = "Shows the progress of a shard's standbys, as its leader sees it.",
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate standby list orders")
     static final class ListStandbys extends OnOneShard implements Runnable {
         @Override
@@ -262,9 +248,6 @@ public final class StandbyCommand extends CommandGroup {
                 "The standby is notified, so that it does not assume that the primary has failed. If it is unreachable and"
                         + " its nodes set promoteStandbysAfter, it promotes itself."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate standby detach orders --yes")
     static final class Detach extends OnOneShard implements Runnable {
         @Option(
@@ -310,9 +293,6 @@ public final class StandbyCommand extends CommandGroup {
                 "",
                 "If the standby has an arbiter, that must answer, and the primary is fenced first."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate standby promote orders --server b1:7001 --yes")
     static final class Promote extends OnOneShard implements Runnable {
         @Option(names = "--yes", description = "Do not ask whether what the primary has not sent may be lost.")
@@ -372,9 +352,6 @@ public final class StandbyCommand extends CommandGroup {
                 "",
                 "Refused while the shard has striped files ('quorate raid'), since no standby gets them: save and delete them first."
             },
-            mixinStandardHelpOptions = true,
-            optionListHeading = "%nOptions:%n",
-            footerHeading = "%nExamples:%n",
             footer = "  quorate standby demote orders --server a1:7001 --yes")
     static final class Demote extends OnOneShard implements Runnable {
         @Option(names = "--yes", description = "Do not ask whether writes may be refused.")

@@ -57,9 +57,6 @@ import picocli.CommandLine.Option;
             "",
             "A former primary without such entries, and without striped files, needs none of this: attach it."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate standby rejoin orders --save lost-orders.jsonl --server a1:7001 --yes")
 final class StandbyRejoinCommand extends OnOneShard implements Runnable {
     @Option(

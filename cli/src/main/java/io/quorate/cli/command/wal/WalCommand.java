@@ -23,11 +23,6 @@ import picocli.CommandLine.Parameters;
             "",
             "The log must not be in use. Only 'repair' changes anything."
         },
-        mixinStandardHelpOptions = true,
-        synopsisSubcommandLabel = "COMMAND",
-        commandListHeading = "%nCommands:%n",
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {
             "  quorate wal verify /var/lib/app/wal",
             "  quorate wal dump /var/lib/app/wal --from 1200 --count 10",

@@ -28,9 +28,6 @@ import picocli.CommandLine.Option;
             "With --json, it prints one object with the array 'entries'. At a damaged entry it fails, after printing"
                     + " the intact entries before it."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate wal dump /var/lib/app/wal --from 1200 --count 10")
 final class WalDumpCommand extends WalCommand.OnDirectory implements Callable<Integer> {
     @Option(

@@ -23,9 +23,6 @@ import picocli.CommandLine.Command;
             "",
             "Equal digests of two replicas' segments mean equal entries."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate wal inspect /var/lib/app/wal --json")
 final class WalInspectCommand extends WalCommand.OnDirectory implements Callable<Integer> {
     @Override

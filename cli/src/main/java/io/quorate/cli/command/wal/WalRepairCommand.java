@@ -26,9 +26,6 @@ import picocli.CommandLine.Option;
                     + " Otherwise the log is truncated after the last intact entry before the damage, and all later entries are"
                     + " lost. Removed data is kept beside the log, in files that begin with 'cut-'."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = {"  quorate wal repair /var/lib/app/wal", "  quorate wal repair /var/lib/app/wal --yes"})
 final class WalRepairCommand extends WalCommand.OnDirectory implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask whether entries may be lost.")

@@ -20,9 +20,6 @@ import picocli.CommandLine.Command;
             "",
             "Exits with 0 if all is intact, a torn tail that a crash left included; with 1 if something is damaged."
         },
-        mixinStandardHelpOptions = true,
-        optionListHeading = "%nOptions:%n",
-        footerHeading = "%nExamples:%n",
         footer = "  quorate wal verify /var/lib/app/wal")
 final class WalVerifyCommand extends WalCommand.OnDirectory implements Callable<Integer> {
     @Override
