@@ -37,6 +37,7 @@ class ArchitectureTest {
         "io.quorate.wal.log..",
         "io.quorate.wal.apply..",
         "io.quorate.wal.codec..",
+        "io.quorate.wal.retry..",
         "io.quorate.wal.merge..",
         "io.quorate.wal.slot..",
         "io.quorate.wal.recovery..",

@@ -1,5 +1,6 @@
 package io.quorate.failover.plan;
 
+import io.quorate.wal.retry.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,7 +45,7 @@ final class Cooldowns<K> {
 
     boolean isActive(K key, long nowMillis, Duration first, Duration longest) {
         Streak streak = streaks.getOrDefault(key, NONE);
-        return streak.count > 0
-                && nowMillis - streak.lastMillis < Math.min(longest.toMillis(), first.toMillis() << (streak.count - 1));
+        Backoff millis = new Backoff(first.toMillis(), longest.toMillis());
+        return streak.count > 0 && nowMillis - streak.lastMillis < millis.pause(streak.count - 1);
     }
 }

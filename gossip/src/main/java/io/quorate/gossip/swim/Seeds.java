@@ -2,6 +2,7 @@ package io.quorate.gossip.swim;
 
 import io.quorate.gossip.swim.SwimMessage.Kind;
 import io.quorate.wal.membership.Member;
+import io.quorate.wal.retry.Backoff;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ final class Seeds {
         for (String address : due) {
             long wait = attempts.get(address).waitMillis();
             long longest = state.settings.exchangeInterval().toMillis();
-            attempts.put(address, new Attempt(state.now + wait, Math.min(2 * wait, longest)));
+            attempts.put(address, new Attempt(state.now + wait, new Backoff(state.period(), longest).after(wait)));
             state.sendTable(Kind.EXCHANGE, address, Optional.empty());
         }
     }

@@ -3,7 +3,6 @@ package io.quorate.statemachine.ship;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.statemachine.client.core.Backoff;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.tests.cluster.InProcessCluster;
@@ -21,6 +20,7 @@ import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
@@ -41,7 +41,7 @@ class ArchiveOutageTest {
     private static final String SLOT = "archive";
     /** At most: no pause is shorter than half of the longest, but for the first few. */
     private static final long ATTEMPTS_IN_AN_HOUR =
-            Duration.ofHours(1).toNanos() / (StandbyShippers.BACKOFF.maxNanos() / 2) + 10;
+            Duration.ofHours(1).toNanos() / (StandbyShippers.BACKOFF.longest() / 2) + 10;
 
     private static final int APPENDS_MEANWHILE = 5;
 

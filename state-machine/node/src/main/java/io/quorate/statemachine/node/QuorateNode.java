@@ -53,6 +53,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.membership.MembershipService;
+import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.stripe.chunk.NodeChunks;
 import io.quorate.wal.stripe.store.GroupSweep;
 import java.io.Closeable;
@@ -82,7 +83,7 @@ import org.slf4j.LoggerFactory;
 public final class QuorateNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateNode.class);
     private static final long RECONCILE_MILLIS = 300;
-    private static final long MAX_START_PAUSE_MILLIS = 5000;
+    private static final Backoff START_PAUSE_MILLIS = new Backoff(RECONCILE_MILLIS, 5000);
 
     private final NodeConfig config;
     private final String run = UUID.randomUUID().toString();
@@ -438,7 +439,7 @@ public final class QuorateNode implements AutoCloseable {
             }
             log.error("[{}] cannot serve as part of its cluster; tried again", config.node(), e);
             startFailure = Optional.of("cannot begin to serve: " + NodeProblems.describe(e));
-            long next = Math.min(2 * pauseMillis, MAX_START_PAUSE_MILLIS);
+            long next = START_PAUSE_MILLIS.after(pauseMillis);
             background.schedule(() -> beginServing(next), pauseMillis, TimeUnit.MILLISECONDS);
             explainStartFailure();
         }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.client.core.Backoff;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
@@ -20,6 +19,7 @@ import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedState.Copy;
 import java.io.ByteArrayOutputStream;
@@ -94,7 +94,7 @@ final class Archiver implements Runnable, SlotSender {
                 log.error("[{}] archiving to {} met a bug; tried again", source.name(), target.place(), e);
             }
             try {
-                TimeUnit.NANOSECONDS.sleep(backoff.nanos(Math.max(0, failures - 1), random));
+                TimeUnit.NANOSECONDS.sleep(backoff.pause(Math.max(0, failures - 1), random));
             } catch (InterruptedException e) {
                 closed = true; // nobody else interrupts it
             }

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.client.core.Backoff;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import java.util.EnumSet;
@@ -86,7 +86,7 @@ final class Farewell implements Runnable {
 
     private boolean pause(int attempt) {
         try {
-            TimeUnit.NANOSECONDS.sleep(backoff.nanos(attempt, random));
+            TimeUnit.NANOSECONDS.sleep(backoff.pause(attempt, random));
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

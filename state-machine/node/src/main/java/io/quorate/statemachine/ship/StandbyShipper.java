@@ -1,6 +1,5 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.client.core.Backoff;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
@@ -12,6 +11,7 @@ import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ForkSearch.Match;
 import io.quorate.wal.ship.ShardGuard;
@@ -145,7 +145,7 @@ final class StandbyShipper implements Runnable, SlotSender {
 
     private void pause(int failed) {
         try {
-            TimeUnit.NANOSECONDS.sleep(backoff.nanos(Math.max(0, failed - 1), random));
+            TimeUnit.NANOSECONDS.sleep(backoff.pause(Math.max(0, failed - 1), random));
         } catch (InterruptedException e) {
             closed = true; // nobody else interrupts it
         }

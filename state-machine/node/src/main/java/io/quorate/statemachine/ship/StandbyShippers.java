@@ -1,6 +1,5 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.client.core.Backoff;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.host.SlotStatus;
@@ -10,6 +9,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.slot.Slot;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,8 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StandbyShippers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StandbyShippers.class);
-    static final Backoff BACKOFF =
-            new Backoff(Duration.ofMillis(100).toNanos(), Duration.ofSeconds(10).toNanos());
+    static final Backoff BACKOFF = Backoff.inNanos(Duration.ofMillis(100), Duration.ofSeconds(10));
 
     /** Of one shard's life. */
     private record Key(UUID group, String slot, Slot.Condition condition) {}

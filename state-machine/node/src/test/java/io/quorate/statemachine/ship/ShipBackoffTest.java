@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ShipBackoffTest {
     private static LongSummaryStatistics pausesMillis(int earlierFailures) {
         Random random = new Random(1);
-        return LongStream.generate(() -> StandbyShippers.BACKOFF.nanos(earlierFailures, random) / 1_000_000)
+        return LongStream.generate(() -> StandbyShippers.BACKOFF.pause(earlierFailures, random) / 1_000_000)
                 .limit(1000)
                 .summaryStatistics();
     }

@@ -2,7 +2,8 @@ package io.quorate.statemachine.transport;
 
 import io.quorate.statemachine.transport.EngineMethods.Frame;
 import io.quorate.wal.log.Bytes;
-import java.util.concurrent.TimeUnit;
+import io.quorate.wal.retry.Backoff;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -18,8 +19,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 final class OutboundStream extends ClientCall.Listener<Bytes> {
     private static final CallOptions OPTIONS =
             CallOptions.DEFAULT.withExecutor(Runnable::run).withOnReadyThreshold(FrameQueue.MAX_FRAME_BYTES);
-    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final Backoff BACKOFF = Backoff.inNanos(Duration.ofMillis(10), Duration.ofMillis(400));
     private static final int PING_CHECKS = 2;
 
     private final TransportLimits limits;
@@ -91,7 +91,7 @@ final class OutboundStream extends ClientCall.Listener<Bytes> {
     }
 
     synchronized long nextBackoffNanos() {
-        return Math.min(MAX_BACKOFF_NANOS, Math.max(MIN_BACKOFF_NANOS, 2 * backoffNanos));
+        return BACKOFF.after(backoffNanos);
     }
 
     void skipBackoff() {

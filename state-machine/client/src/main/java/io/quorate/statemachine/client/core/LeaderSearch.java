@@ -7,6 +7,7 @@ import io.quorate.topology.Peer;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.retry.Backoff;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -149,10 +150,10 @@ final class LeaderSearch {
 
     private long waitNanos(int asked) {
         if (asked >= EAGER_ROUNDS) {
-            return backoff.nanos(asked - EAGER_ROUNDS, random);
+            return backoff.pause(asked - EAGER_ROUNDS, random);
         }
-        long eager = (long) (Math.min(backoff.initialNanos(), EAGER_NANOS) * Math.pow(EAGER_GROWTH, asked));
-        return Math.min(backoff.maxNanos(), eager - random.nextLong(eager / 2 + 1));
+        long eager = (long) (Math.min(backoff.first(), EAGER_NANOS) * Math.pow(EAGER_GROWTH, asked));
+        return Math.min(backoff.longest(), eager - random.nextLong(eager / 2 + 1));
     }
 
     /** The leader answered as a leader does. */

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client.core;
 
+import io.quorate.wal.retry.Backoff;
 import java.util.random.RandomGenerator;
 
 /** Waiting after refusals, longer with each in a row. */
@@ -31,7 +32,7 @@ final class Pause {
     void begin(long now) {
         if (!holds(now)) {
             pausing = true;
-            untilNanos = now + backoff.nanos(failures, random);
+            untilNanos = now + backoff.pause(failures, random);
             failures++;
         }
     }

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.client.core;
 
+import io.quorate.wal.retry.Backoff;
+
 /**
  * How a writer behaves.
  *

@@ -8,6 +8,7 @@ import io.quorate.statemachine.wire.ServerResponse.Location;
 import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.retry.Backoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.address;
 
+import io.quorate.wal.retry.Backoff;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,11 +19,11 @@ final class ExchangeSchedule {
         private boolean calling;
         private long revision = -1;
         private long dueAt;
-        private int backoff = 1;
+        private long pause;
     }
 
     private final Map<String, Contact> contacts = new HashMap<>();
-    private final int maxBackoffTicks;
+    private final Backoff backoff;
     private long now;
 
     ExchangeSchedule() {
@@ -30,7 +31,7 @@ final class ExchangeSchedule {
     }
 
     ExchangeSchedule(int maxBackoffTicks) {
-        this.maxBackoffTicks = maxBackoffTicks;
+        this.backoff = new Backoff(1, maxBackoffTicks);
     }
 
     void tick() {
@@ -56,7 +57,7 @@ final class ExchangeSchedule {
     void ended(String address, boolean confirmed) {
         Contact contact = contacts.get(address);
         contact.calling = false;
-        contact.dueAt = now + (confirmed ? REFRESH_TICKS : contact.backoff);
-        contact.backoff = confirmed ? 1 : Math.min(2 * contact.backoff, maxBackoffTicks);
+        contact.pause = confirmed ? 0 : backoff.after(contact.pause);
+        contact.dueAt = now + (confirmed ? REFRESH_TICKS : contact.pause);
     }
 }

@@ -1,7 +1,8 @@
 package io.quorate.statemachine.shard.health;
 
+import io.quorate.wal.retry.Backoff;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The failed checkpoint transfers to one follower. Ratis starts the next transfer at once, so a lasting fault would fill the network
@@ -16,9 +17,7 @@ public final class TransferBackoff {
     /** A restart of the follower can explain fewer failures. */
     private static final int REPORTED_FAILURES = 3;
 
-    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int MOST_DOUBLINGS = 10;
+    private static final Backoff PAUSES = Backoff.inNanos(Duration.ofMillis(500), Duration.ofSeconds(30));
 
     private final String follower;
     private int failures;
@@ -46,10 +45,10 @@ public final class TransferBackoff {
      * @param answers whether the follower has answered anything since the previous failure
      */
     public synchronized void failed(long nowNanos, boolean answers, String cause) {
-        long pauseNanos = FIRST_PAUSE_NANOS;
+        long pauseNanos = PAUSES.first();
         problem = Optional.empty();
         if (answers) {
-            pauseNanos = Math.min(LONGEST_PAUSE_NANOS, FIRST_PAUSE_NANOS << Math.min(failures, MOST_DOUBLINGS));
+            pauseNanos = PAUSES.pause(failures);
             failures++;
             if (failures >= REPORTED_FAILURES) {
                 problem = Optional.of(

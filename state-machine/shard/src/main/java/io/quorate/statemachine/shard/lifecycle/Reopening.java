@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.wal.retry.Backoff;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -11,8 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * one try at a time. Thread-safe.
  */
 final class Reopening {
-    static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+    private static final Backoff PAUSES = Backoff.inNanos(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     /** Who opens groups. May block. */
     interface Groups {
@@ -32,8 +32,7 @@ final class Reopening {
         }
 
         Wanted afterFailure(String why, long nowNanos) {
-            Duration next = cause.isEmpty() ? FIRST_PAUSE : pause.multipliedBy(2);
-            next = next.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : next;
+            Duration next = Duration.ofNanos(PAUSES.after(pause.toNanos()));
             return new Wanted(Optional.of(why), next, nowNanos + next.toNanos());
         }
     }

@@ -9,6 +9,7 @@ import io.quorate.wal.engine.GroupVoters;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.LeaderDurable;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.retry.Backoff;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,8 +36,7 @@ import java.util.stream.Collectors;
  * <p>Thread-safe. Waits end with the appends' deadlines, so what waits is bounded by admission.
  */
 final class ConcernWaiter {
-    private static final long SHORTEST_PAUSE_MILLIS = 3;
-    private static final long LONGEST_PAUSE_MILLIS = 100;
+    private static final Backoff PAUSE_MILLIS = new Backoff(3, 100);
     private static final long LOOK_AGAIN_MICROS = 100;
 
     /** A committed append that waits for more voters. */
@@ -52,7 +52,7 @@ final class ConcernWaiter {
         private boolean open;
 
         private long flushed = -1;
-        private long pauseMillis = SHORTEST_PAUSE_MILLIS;
+        private long pauseMillis = PAUSE_MILLIS.first();
     }
 
     /** As {@link io.quorate.wal.engine.ConsensusGroup#durableOn}. */
@@ -188,8 +188,7 @@ final class ConcernWaiter {
             }
             pauseMillis = question.pauseMillis;
             question.open = heard.isEmpty();
-            question.pauseMillis =
-                    heard.isEmpty() ? Math.min(LONGEST_PAUSE_MILLIS, 2 * pauseMillis) : SHORTEST_PAUSE_MILLIS;
+            question.pauseMillis = PAUSE_MILLIS.after(heard.isEmpty() ? pauseMillis : 0);
         }
         settle(heard, false);
         if (heard.isEmpty()) {

@@ -1,0 +1,6 @@
+/**
+ * The pauses between attempts. Pure.
+ *
+ * <p>API: internal.
+ */
+package io.quorate.wal.retry;
