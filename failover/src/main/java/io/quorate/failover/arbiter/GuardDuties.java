@@ -7,6 +7,7 @@ import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.wal.log.Ordering;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,8 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 
 /** Keeps one {@link GuardDuty} for each guarded replica that needs one. A duty occupies at most two threads. Thread-safe. */
 final class GuardDuties implements AutoCloseable {
@@ -29,25 +29,25 @@ final class GuardDuties implements AutoCloseable {
 
     private final ModuleContext node;
     private final Map<DutyKey, GuardDuty> duties = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("arbiter-timer"));
+    private Optional<Future<?>> ticking = Optional.empty();
     private final ExecutorService workers = Executors.newCachedThreadPool(DaemonThreads.named("arbiter-call"));
 
     GuardDuties(ModuleContext node) {
         this.node = node;
     }
 
-    void start() {
-        PeriodicWork.start(
-                timer,
+    synchronized void start() {
+        ShardHost host = node.shards();
+        ticking = Optional.of(PeriodicWork.handOff(
+                host.executors().scheduler(),
+                workers,
                 "the check of guarded shards",
-                () -> tick(node.shards().all()),
-                TICK_MILLIS,
-                TimeUnit.MILLISECONDS);
+                () -> tick(host.all()),
+                TICK_MILLIS));
     }
 
     private synchronized void tick(Collection<HostedShard> replicas) {
-        if (timer.isShutdown()) {
+        if (workers.isShutdown()) {
             return;
         }
         Map<DutyKey, GuardTerms> wanted = new HashMap<>();
@@ -100,7 +100,7 @@ final class GuardDuties implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        timer.shutdownNow();
+        ticking.ifPresent(work -> work.cancel(false));
         workers.shutdownNow();
         duties.keySet().forEach(this::end);
     }

@@ -1,7 +1,11 @@
 package io.quorate.statemachine.concurrent;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,16 +25,30 @@ public final class PeriodicWork {
      * @param delay between the end of a run and the next, and before the first
      */
     public static void start(ScheduledExecutorService executor, String name, Runnable work, long delay, TimeUnit unit) {
-        executor.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        work.run();
-                    } catch (RuntimeException | Error e) {
-                        log.error("{} failed; it is tried again", name, e);
-                    }
-                },
-                delay,
-                delay,
-                unit);
+        executor.scheduleWithFixedDelay(() -> run(name, work), delay, delay, unit);
+    }
+
+    /**
+     * Lets a shared timer start work that may block. It runs on a worker, and a period is skipped while the previous run lasts.
+     *
+     * @return what the caller cancels to stop it; a run that was already handed to a worker still happens
+     */
+    public static Future<?> handOff(
+            ScheduledExecutorService timer, Executor workers, String name, Runnable work, long periodMillis) {
+        AtomicReference<Future<?>> last = new AtomicReference<>(CompletableFuture.completedFuture(null));
+        Runnable begin = () -> {
+            if (last.get().isDone()) {
+                last.set(CompletableFuture.runAsync(() -> run(name, work), workers));
+            }
+        };
+        return timer.scheduleWithFixedDelay(() -> run(name, begin), periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+    }
+
+    private static void run(String name, Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException | Error e) {
+            log.error("{} failed; it is tried again", name, e);
+        }
     }
 }

@@ -299,35 +299,25 @@ public final class QuorateNode implements AutoCloseable {
             serveOperators();
             log.info("[{}] waits at {} to become part of a cluster", config.node(), config.listen());
         }
-        String self = "[" + config.node() + "] ";
-        PeriodicWork.start(
-                background, self + "the look after shards", this::reconcile, RECONCILE_MILLIS, TimeUnit.MILLISECONDS);
-        PeriodicWork.start(
-                background, self + "the look after standbys", this::ship, RECONCILE_MILLIS, TimeUnit.MILLISECONDS);
-        PeriodicWork.start(
-                background, self + "the look at its standing", this::watch, RECONCILE_MILLIS, TimeUnit.MILLISECONDS);
-        PeriodicWork.start(
-                background,
-                self + "the update of its membership seeds",
+        repeat("the look after shards", this::reconcile, RECONCILE_MILLIS);
+        repeat("the look after standbys", this::ship, RECONCILE_MILLIS);
+        repeat("the look at its standing", this::watch, RECONCILE_MILLIS);
+        repeat(
+                "the update of its membership seeds",
                 () -> host().ifPresent(served -> members.poll(identity(), served.shards())),
-                RECONCILE_MILLIS,
-                TimeUnit.MILLISECONDS);
+                RECONCILE_MILLIS);
         config.tls()
-                .ifPresent(files -> PeriodicWork.start(
-                        background,
-                        self + "the check of its certificates",
+                .ifPresent(files -> repeat(
+                        "the check of its certificates",
                         new CertificateWatch(config.node(), files),
-                        CertificateWatch.PERIOD_SECONDS,
-                        TimeUnit.SECONDS));
-        PeriodicWork.start(background, self + "the audit log's summary", access::flushAudit, 1, TimeUnit.SECONDS);
-        PeriodicWork.start(
-                background,
-                self + "the report of set-aside replicas",
-                this::reportSalvage,
-                RECONCILE_MILLIS,
-                TimeUnit.MILLISECONDS);
-        takeover.ifPresent(work -> work.start(this::shards));
+                        CertificateWatch.PERIOD_SECONDS * 1000L));
+        repeat("the audit log's summary", access::flushAudit, 1000);
+        repeat("the report of set-aside replicas", this::reportSalvage, RECONCILE_MILLIS);
         keeper.start();
+    }
+
+    private void repeat(String name, Runnable work, long periodMillis) {
+        PeriodicWork.start(background, "[" + config.node() + "] " + name, work, periodMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the access policy and audit log that all ports of this node share. */
@@ -383,6 +373,7 @@ public final class QuorateNode implements AutoCloseable {
                 chunkNodes,
                 InstantSource.system());
         host = opening.open(hosting, shards -> services(cluster, shards));
+        takeover.ifPresent(work -> work.start(host.shards()));
         modules.start(host.shards());
     }
 

@@ -1,11 +1,12 @@
 package io.quorate.statemachine.node.watch;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
 import io.quorate.statemachine.node.ops.VersionOperations;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Ordering;
@@ -17,11 +18,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +35,7 @@ public final class StandbyTakeover implements AutoCloseable {
 
     private final Duration after;
     private final LongSupplier nanoTime;
-    private final ScheduledExecutorService thread;
+    private volatile boolean closed;
     /** Groups that are being promoted, or were in vain a moment ago. */
     private final Set<UUID> tried = ConcurrentHashMap.newKeySet();
 
@@ -51,23 +49,19 @@ public final class StandbyTakeover implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.lookedNanos = nanoTime.getAsLong();
         this.awakeNanos = lookedNanos;
-        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("standby-takeover"));
     }
 
-    /** Looks at these from now on. */
-    public void start(Supplier<Collection<HostedShard>> shards) {
-        PeriodicWork.start(
-                thread,
-                "the look after silent primaries",
-                () -> look(shards.get()),
-                LOOK_MILLIS,
-                TimeUnit.MILLISECONDS);
+    /** Checks the host's shards until either is closed. */
+    public void start(ShardHost host) {
+        NodeExecutors threads = host.executors();
+        String name = "the look after silent primaries";
+        PeriodicWork.handOff(threads.scheduler(), threads.workers(), name, () -> look(host.all()), LOOK_MILLIS);
     }
 
     private void look(Collection<HostedShard> shards) {
         beginLook();
         for (HostedShard shard : shards) {
-            if (shard.ordering() == Ordering.PER_ORIGIN) {
+            if (closed || shard.ordering() == Ordering.PER_ORIGIN) {
                 continue;
             }
             Optional<Duration> silence = shard.shipping().silence();
@@ -135,6 +129,6 @@ public final class StandbyTakeover implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        closed = true;
     }
 }

@@ -431,7 +431,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return authority;
     }
 
-    NodeExecutors executors() {
+    public NodeExecutors executors() {
         return executors;
     }
 
