@@ -139,20 +139,7 @@ public record ClientConfig(
 
     /** The same, for one cluster alone: nodes of another are refused. */
     public ClientConfig withCluster(ClusterId newCluster) {
-        return new ClientConfig(
-                seeds,
-                Optional.of(newCluster),
-                tls,
-                maxOutstanding,
-                maxOutstandingBytes,
-                whenFull,
-                timeout,
-                sessionTtl,
-                stallAfter,
-                minBackoff,
-                maxBackoff,
-                connectTimeout,
-                token);
+        return with(Optional.of(newCluster), tls, timeout, sessionTtl, token);
     }
 
     /** The same, over TLS with PEM files as a node takes them. The client presents its certificate only if they are mutual. */
@@ -166,20 +153,7 @@ public record ClientConfig(
 
     /** The same, over TLS with these certificates. */
     public ClientConfig withTls(GrpcTlsConfig newTls) {
-        return new ClientConfig(
-                seeds,
-                cluster,
-                Optional.of(newTls),
-                maxOutstanding,
-                maxOutstandingBytes,
-                whenFull,
-                timeout,
-                sessionTtl,
-                stallAfter,
-                minBackoff,
-                maxBackoff,
-                connectTimeout,
-                token);
+        return with(cluster, Optional.of(newTls), timeout, sessionTtl, token);
     }
 
     /**
@@ -213,20 +187,7 @@ public record ClientConfig(
      * @throws IllegalArgumentException if it is not within 1 ms and 24 days
      */
     public ClientConfig withTimeout(Duration newTimeout) {
-        return new ClientConfig(
-                seeds,
-                cluster,
-                tls,
-                maxOutstanding,
-                maxOutstandingBytes,
-                whenFull,
-                newTimeout,
-                sessionTtl,
-                stallAfter,
-                minBackoff,
-                maxBackoff,
-                connectTimeout,
-                token);
+        return with(cluster, tls, newTimeout, sessionTtl, token);
     }
 
     /**
@@ -236,20 +197,7 @@ public record ClientConfig(
      * @throws IllegalArgumentException if it is not within 1 s and 24 days
      */
     public ClientConfig withSessionTtl(Duration newSessionTtl) {
-        return new ClientConfig(
-                seeds,
-                cluster,
-                tls,
-                maxOutstanding,
-                maxOutstandingBytes,
-                whenFull,
-                timeout,
-                newSessionTtl,
-                stallAfter,
-                minBackoff,
-                maxBackoff,
-                connectTimeout,
-                token);
+        return with(cluster, tls, timeout, newSessionTtl, token);
     }
 
     /**
@@ -258,20 +206,7 @@ public record ClientConfig(
      * @throws IllegalArgumentException unless TLS has been set
      */
     public ClientConfig withToken(AccessToken newToken) {
-        return new ClientConfig(
-                seeds,
-                cluster,
-                tls,
-                maxOutstanding,
-                maxOutstandingBytes,
-                whenFull,
-                timeout,
-                sessionTtl,
-                stallAfter,
-                minBackoff,
-                maxBackoff,
-                connectTimeout,
-                Optional.of(newToken));
+        return with(cluster, tls, timeout, sessionTtl, Optional.of(newToken));
     }
 
     WriterSettings writerSettings() {
@@ -282,5 +217,27 @@ public record ClientConfig(
                 PATIENCE.toNanos(),
                 minBackoff.toNanos(),
                 maxBackoff.toNanos());
+    }
+
+    private ClientConfig with(
+            Optional<ClusterId> cluster,
+            Optional<GrpcTlsConfig> tls,
+            Duration timeout,
+            Duration sessionTtl,
+            Optional<AccessToken> token) {
+        return new ClientConfig(
+                seeds,
+                cluster,
+                tls,
+                maxOutstanding,
+                maxOutstandingBytes,
+                whenFull,
+                timeout,
+                sessionTtl,
+                stallAfter,
+                minBackoff,
+                maxBackoff,
+                connectTimeout,
+                token);
     }
 }

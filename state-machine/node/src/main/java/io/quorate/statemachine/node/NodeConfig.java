@@ -205,42 +205,12 @@ public record NodeConfig(
 
     /** Returns the same settings with other seeds. The list may include this node's own address. */
     public NodeConfig withSeeds(List<String> others) {
-        return new NodeConfig(
-                node,
-                address,
-                listen,
-                dataDirectory,
-                stores,
-                applications,
-                raft,
-                checkpointInterval,
-                checkpointBytes,
-                diskReserveBytes,
-                tls,
-                shipping,
-                membership,
-                others,
-                access);
+        return with(others, access);
     }
 
     /** Returns the same settings with an access policy. */
     public NodeConfig withAccess(AccessPolicy policy) {
-        return new NodeConfig(
-                node,
-                address,
-                listen,
-                dataDirectory,
-                stores,
-                applications,
-                raft,
-                checkpointInterval,
-                checkpointBytes,
-                diskReserveBytes,
-                tls,
-                shipping,
-                membership,
-                seeds,
-                Optional.of(policy));
+        return with(seeds, Optional.of(policy));
     }
 
     /**
@@ -272,5 +242,24 @@ public record NodeConfig(
                 DEFAULT_CHECKPOINT_BYTES,
                 DEFAULT_DISK_RESERVE_BYTES,
                 Optional.empty());
+    }
+
+    private NodeConfig with(List<String> seeds, Optional<AccessPolicy> access) {
+        return new NodeConfig(
+                node,
+                address,
+                listen,
+                dataDirectory,
+                stores,
+                applications,
+                raft,
+                checkpointInterval,
+                checkpointBytes,
+                diskReserveBytes,
+                tls,
+                shipping,
+                membership,
+                seeds,
+                access);
     }
 }

@@ -84,20 +84,7 @@ public record HostConfig(
 
     /** The same with other settings of Raft. */
     public HostConfig withRaft(RatisSettings settings) {
-        return new HostConfig(
-                cluster,
-                self,
-                address,
-                dataDirectory,
-                stores,
-                applications,
-                settings,
-                checkpointInterval,
-                checkpointBytes,
-                diskReserveBytes,
-                tls,
-                chunks,
-                wallClock);
+        return with(settings, checkpointInterval, checkpointBytes, diskReserveBytes, wallClock);
     }
 
     /**
@@ -106,20 +93,7 @@ public record HostConfig(
      * @throws IllegalArgumentException below 100 ms or 1 MiB
      */
     public HostConfig withCheckpoints(Duration interval, long bytes) {
-        return new HostConfig(
-                cluster,
-                self,
-                address,
-                dataDirectory,
-                stores,
-                applications,
-                raft,
-                interval,
-                bytes,
-                diskReserveBytes,
-                tls,
-                chunks,
-                wallClock);
+        return with(raft, interval, bytes, diskReserveBytes, wallClock);
     }
 
     /**
@@ -128,24 +102,20 @@ public record HostConfig(
      * @param bytes 0 or more
      */
     public HostConfig withDiskReserve(long bytes) {
-        return new HostConfig(
-                cluster,
-                self,
-                address,
-                dataDirectory,
-                stores,
-                applications,
-                raft,
-                checkpointInterval,
-                checkpointBytes,
-                bytes,
-                tls,
-                chunks,
-                wallClock);
+        return with(raft, checkpointInterval, checkpointBytes, bytes, wallClock);
     }
 
     /** The same with another wall clock, for tests. */
     public HostConfig withWallClock(InstantSource other) {
+        return with(raft, checkpointInterval, checkpointBytes, diskReserveBytes, other);
+    }
+
+    private HostConfig with(
+            RatisSettings raft,
+            Duration checkpointInterval,
+            long checkpointBytes,
+            long diskReserveBytes,
+            InstantSource wallClock) {
         return new HostConfig(
                 cluster,
                 self,
@@ -159,6 +129,6 @@ public record HostConfig(
                 diskReserveBytes,
                 tls,
                 chunks,
-                other);
+                wallClock);
     }
 }

@@ -116,47 +116,17 @@ public record RatisSettings(
 
     /** The same with other election timeouts: longer where machines are overloaded, at the price of a slower failover. */
     public RatisSettings withElectionTimeout(Duration min, Duration max) {
-        return new RatisSettings(
-                min,
-                max,
-                segmentBytes,
-                writeBufferBytes,
-                appenderBytes,
-                cachedSegmentBytes,
-                keptEntries,
-                keptBytes,
-                batches,
-                sendDelay);
+        return with(min, max, batches, sendDelay);
     }
 
     /** The same with other limits of the write path. */
     public RatisSettings withBatches(BatchLimits limits) {
-        return new RatisSettings(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                segmentBytes,
-                writeBufferBytes,
-                appenderBytes,
-                cachedSegmentBytes,
-                keptEntries,
-                keptBytes,
-                limits,
-                sendDelay);
+        return with(electionTimeoutMin, electionTimeoutMax, limits, sendDelay);
     }
 
     /** The same with another {@link #sendDelay}. */
     public RatisSettings withSendDelay(Duration delay) {
-        return new RatisSettings(
-                electionTimeoutMin,
-                electionTimeoutMax,
-                segmentBytes,
-                writeBufferBytes,
-                appenderBytes,
-                cachedSegmentBytes,
-                keptEntries,
-                keptBytes,
-                batches,
-                delay);
+        return with(electionTimeoutMin, electionTimeoutMax, batches, delay);
     }
 
     /**
@@ -217,5 +187,20 @@ public record RatisSettings(
         p.set("raft.grpc.server.leader.outstanding.appends.max", "16");
         p.set("raft.grpc.flow.control.window", "4MB");
         return p;
+    }
+
+    private RatisSettings with(
+            Duration electionTimeoutMin, Duration electionTimeoutMax, BatchLimits batches, Duration sendDelay) {
+        return new RatisSettings(
+                electionTimeoutMin,
+                electionTimeoutMax,
+                segmentBytes,
+                writeBufferBytes,
+                appenderBytes,
+                cachedSegmentBytes,
+                keptEntries,
+                keptBytes,
+                batches,
+                sendDelay);
     }
 }
