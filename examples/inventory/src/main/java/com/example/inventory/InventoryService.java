@@ -65,7 +65,7 @@ public record InventoryService(String name, String address, String http, Path da
     private static void bootstrap(String[] seeds) {
         try (ClusterAdmin admin = ClusterAdmin.of(seeds)) {
             admin.init(seeds.length);
-            admin.createShard(SHARD, Inventory.NAME, List.of(), seeds.length);
+            admin.typed().createShard(SHARD, Inventory.NAME, List.of(), seeds.length);
         } catch (AdminException e) {
             if (!e.error().equals("FOUNDED")) {
                 throw e;

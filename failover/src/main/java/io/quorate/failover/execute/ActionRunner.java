@@ -129,7 +129,7 @@ final class ActionRunner implements AutoCloseable {
         try {
             calls.call(address, MemberOps.TRANSFER, arguments, TRANSFER_TIMEOUT.plusSeconds(1));
         } catch (AdminException unconfirmed) {
-            if (calls.replicaOn(shard, target).filter(status -> status.leads()).isEmpty()) {
+            if (calls.replicaOn(shard, target).filter(ReplicaStatus::leads).isEmpty()) {
                 throw unconfirmed;
             }
         }
@@ -148,7 +148,7 @@ final class ActionRunner implements AutoCloseable {
         PeerId found = calls.eventually(
                         calls.deadline(),
                         "node " + target.id().node(),
-                        () -> calls.call(target.address(), NodeOps.HELLO, EMPTY, ClusterCalls.STEP))
+                        () -> calls.call(target.address(), NodeOps.HELLO, EMPTY))
                 .peer();
         if (!found.equals(target.id())) {
             throw new AdminException(
@@ -203,7 +203,7 @@ final class ActionRunner implements AutoCloseable {
     private void checkDeleted() {
         ShardId shard = expected().shard();
         String address = seen.health().node(action.peer()).orElseThrow().address();
-        NodeStatus status = calls.call(address, StatusRequest.STATUS, StatusRequest.of(shard), ClusterCalls.STEP);
+        NodeStatus status = calls.call(address, StatusRequest.STATUS, StatusRequest.of(shard));
         if (status.replica(shard).isPresent()) {
             throw new AdminException("FAILED", action.peer().node() + " still has its replica");
         }

@@ -73,7 +73,7 @@ final class SurvivorCensus {
 
     private Optional<NodeOps.Hello> greet(String address) {
         try {
-            return Optional.of(calls.call(address, NodeOps.HELLO, EMPTY, ClusterCalls.STEP));
+            return Optional.of(calls.call(address, NodeOps.HELLO, EMPTY));
         } catch (AdminException silent) {
             Attempts.rethrowIfDenied(silent);
             return Optional.empty(); // The plan is refused unless it is named as lost.

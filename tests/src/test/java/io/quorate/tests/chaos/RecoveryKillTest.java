@@ -12,11 +12,11 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -203,7 +203,7 @@ class RecoveryKillTest {
                         .hasSize(1));
             }
             assertThat(admin.nodes().path("nodes")).hasSize(2);
-            assertThat(SetAsideReplica.in(admin.status())).isEmpty();
+            assertThat(admin.typed().status()).flatMap(NodeStatus::setAside).isEmpty();
             assertThat(admin.status()).noneMatch(status -> status.has("stale"));
         }
     }

@@ -1,14 +1,11 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.cli.command.support.Amount;
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
-import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -23,23 +20,22 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that move everything off a node. */
-abstract class EvacuationCommand implements Callable<Integer> {
-    @Mixin
-    private ClusterOptions cluster;
-
-    @Mixin
-    private Output output;
-
+abstract class EvacuationCommand extends OnCluster implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node to empty; it may be dead or alive.")
     private NodeId node;
 
     @Option(names = "--dry-run", description = "Show what would move, and change nothing.")
     private boolean dryRun;
+
+    private record Result(
+            NodeId node,
+            boolean dryRun,
+            boolean complete,
+            @JsonUnwrapped EvacuationReport report) {}
 
     abstract EvacuationReport run(ClusterAdmin admin, NodeEvacuation evacuation);
 
@@ -48,31 +44,21 @@ abstract class EvacuationCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        EvacuationReport report = cluster.admin(output::progress, admin -> {
+        EvacuationReport report = withAdmin(admin -> {
             NodeEvacuation evacuation = NodeEvacuation.of(admin, node);
             return run(admin, dryRun ? evacuation.dryRun() : evacuation);
         });
-        output.print(json(report), text(report));
+        printResult(json(report), text(report));
         return (report.isComplete() ? ExitCode.OK : ExitCode.PARTLY).status();
     }
 
-    private ObjectNode json(EvacuationReport report) {
-        ObjectNode json = JsonNodeFactory.instance
-                .objectNode()
-                .put("node", node.value())
-                .put("dryRun", dryRun)
-                .put("complete", report.isComplete())
-                .put("removed", report.removed())
-                .put("chunkBytes", report.chunkBytes());
-        ArrayNode moves = json.putArray("moves");
-        report.moves().forEach(move -> moves.addObject()
-                .put("shard", move.shard().value())
-                .put("role", move.role().name())
-                .put("target", move.target().value())
-                .put("address", move.address()));
-        report.chunkShards().stream().map(ShardId::value).forEach(json.putArray("chunkShards")::add);
-        report.problems().stream().map(Failures::plain).forEach(json.putArray("problems")::add);
-        return json;
+    private Result json(EvacuationReport it) {
+        List<String> problems = it.problems().stream().map(Failures::plain).toList();
+        return new Result(
+                node,
+                dryRun,
+                it.isComplete(),
+                new EvacuationReport(it.moves(), it.chunkShards(), it.chunkBytes(), problems, it.removed()));
     }
 
     private String text(EvacuationReport report) {

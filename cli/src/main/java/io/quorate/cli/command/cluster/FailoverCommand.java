@@ -1,15 +1,13 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.plan.FailoverPolicy;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +15,6 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,16 +45,10 @@ public final class FailoverCommand extends CommandGroup {
 
     /** What the subcommands share. */
     @Command(mixinStandardHelpOptions = true, optionListHeading = "%nOptions:%n", footerHeading = "%nExamples:%n")
-    abstract static class Subcommand implements Runnable {
-        @Mixin
-        private ClusterOptions cluster;
-
-        @Mixin
-        private Output output;
-
+    abstract static class Subcommand extends OnCluster implements Runnable {
         final <T> void print(Function<FailoverAdmin, T> call, Function<T, Record> json, Function<T, String> text) {
-            T result = cluster.admin(output::progress, admin -> call.apply(FailoverAdmin.of(admin)));
-            output.print(AdminJson.write(json.apply(result)), text.apply(result));
+            T result = withAdmin(admin -> call.apply(FailoverAdmin.of(admin)));
+            printResult(json.apply(result), text.apply(result));
         }
 
         final void change(Function<FailoverAdmin, FailoverPolicy> call) {

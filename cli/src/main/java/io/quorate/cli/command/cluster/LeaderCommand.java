@@ -1,12 +1,10 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.cli.command.support.OnOneShard;
-import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.LeaderMove;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -16,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,15 +32,12 @@ public final class LeaderCommand extends CommandGroup {
     static final class Show extends OnOneShard implements Runnable {
         @Override
         public void run() {
-            ReplicaStatus leader =
-                    cluster().admin(output()::progress, admin -> admin.typed().leader(shard()));
+            ReplicaStatus leader = ask(admin -> admin.leader(shard()));
             if (leader.isMultiMaster()) {
                 throw new CommandFailure(
                         ExitCode.REFUSED, AdminProtocol.needsLeader(shard()).getMessage());
             }
-            output().print(
-                            AdminJson.write(leader),
-                            leader.self() + " at " + leader.address() + ", epoch " + leader.epoch());
+            printResult(leader, leader.self() + " at " + leader.address() + ", epoch " + leader.epoch());
         }
     }
 
@@ -58,10 +52,8 @@ public final class LeaderCommand extends CommandGroup {
 
         @Override
         public void run() {
-            cluster().admin(output()::progress, admin -> admin.typed().transferLeadership(shard(), node));
-            output().print(
-                            Map.of("shard", shard().value(), "leader", node.value()),
-                            "shard " + shard() + " is led by " + node);
+            ask(admin -> admin.transferLeadership(shard(), node));
+            printResult(Map.of("shard", shard(), "leader", node), "shard " + shard() + " is led by " + node);
         }
     }
 
@@ -74,20 +66,13 @@ public final class LeaderCommand extends CommandGroup {
                         + " delays that shard's writes. Safe to repeat."
             },
             footer = {"  quorate leader balance --dry-run", "  quorate leader balance"})
-    static final class Balance implements Callable<Integer> {
-        @Mixin
-        private ClusterOptions cluster;
-
-        @Mixin
-        private Output output;
-
+    static final class Balance extends OnCluster implements Callable<Integer> {
         @Option(names = "--dry-run", description = "Change nothing; only say which leaders would move.")
         private boolean dryRun;
 
         @Override
         public Integer call() {
-            List<LeaderMove> moves =
-                    cluster.admin(output::progress, admin -> admin.typed().balanceLeaders(dryRun));
+            List<LeaderMove> moves = ask(admin -> admin.balanceLeaders(dryRun));
             List<String> lines = new ArrayList<>();
             boolean failed = false;
             for (LeaderMove move : moves) {
@@ -96,8 +81,8 @@ public final class LeaderCommand extends CommandGroup {
                         + move.from() + " to " + move.to()
                         + move.error().map(why -> ": " + why).orElse(""));
             }
-            output.print(
-                    AdminJson.write(Map.of("moves", moves)),
+            printResult(
+                    Map.of("moves", moves),
                     lines.isEmpty() ? "leaders are spread evenly" : String.join(System.lineSeparator(), lines));
             return (failed ? ExitCode.PARTLY : ExitCode.OK).status();
         }

@@ -1,8 +1,6 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.ClusterOptions;
-import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.MembersOperations;
 import io.quorate.topology.NodeId;
@@ -18,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Prints one node's view of the membership. */
 @Command(
@@ -30,17 +27,11 @@ import picocli.CommandLine.Mixin;
                     + " majority, and two sides of a partition disagree. Exits with 0 also if members are dead."
         },
         footer = {"  quorate members", "  quorate members --json | jq '.members[] | select(.state != \"ALIVE\")'"})
-public final class MembersCommand implements Runnable {
-    @Mixin
-    private ClusterOptions cluster;
-
-    @Mixin
-    private Output output;
-
+public final class MembersCommand extends OnCluster implements Runnable {
     @Override
     public void run() {
-        MembershipView view = cluster.admin(output::progress, ClusterAdmin::membership);
-        output.print(AdminJson.write(MembersOperations.write(view)), text(view));
+        MembershipView view = withAdmin(ClusterAdmin::membership);
+        printResult(MembersOperations.write(view), text(view));
     }
 
     static String text(MembershipView view) {

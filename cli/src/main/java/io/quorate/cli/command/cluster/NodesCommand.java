@@ -1,14 +1,12 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.Failures;
-import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.statemachine.cluster.metadata.NodeInfo;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.node.TypedAdmin;
@@ -22,7 +20,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -58,13 +55,7 @@ public final class NodesCommand extends CommandGroup {
                 "Exits with 0 also if some do not answer; see 'quorate status' for that."
             },
             footer = {"  quorate nodes list", "  quorate nodes list --json | jq '.nodes[] | select(.answers | not)'"})
-    static final class ListNodes implements Runnable {
-        @Mixin
-        private ClusterOptions cluster;
-
-        @Mixin
-        private Output output;
-
+    static final class ListNodes extends OnCluster implements Runnable {
         private record Row(
                 NodeId node,
                 PeerId peer,
@@ -92,7 +83,7 @@ public final class NodesCommand extends CommandGroup {
 
         @Override
         public void run() {
-            List<Row> nodes = cluster.admin(output::progress, admin -> {
+            List<Row> nodes = withAdmin(admin -> {
                 TypedAdmin.Look look = admin.typed().look();
                 List<ShardInfo> shards = admin.typed().shards();
                 return admin.typed().nodes().stream()
@@ -100,7 +91,7 @@ public final class NodesCommand extends CommandGroup {
                         .toList();
             });
             String text = nodes.stream().map(Row::text).collect(Collectors.joining());
-            output.print(AdminJson.write(Map.of("nodes", nodes)), text.stripTrailing());
+            printResult(Map.of("nodes", nodes), text.stripTrailing());
         }
 
         private static Row describe(NodeInfo it, List<ShardInfo> shards, Optional<String> problem) {
@@ -134,13 +125,7 @@ public final class NodesCommand extends CommandGroup {
                 "It can hold chunks of striped files then ('quorate raid'), and new shards may be placed on it. May be repeated."
             },
             footer = "  quorate nodes add 10.0.0.7:7001")
-    static final class Add implements Runnable {
-        @Mixin
-        private ClusterOptions cluster;
-
-        @Mixin
-        private Output output;
-
+    static final class Add extends OnCluster implements Runnable {
         @Parameters(
                 paramLabel = "HOST:PORT",
                 converter = Converters.Address.class,
@@ -149,15 +134,9 @@ public final class NodesCommand extends CommandGroup {
 
         @Override
         public void run() {
-            Peer added = cluster.admin(output::progress, admin -> admin.addNode(address));
-            output.print(
-                    Map.of(
-                            "node",
-                            added.id().node().value(),
-                            "peer",
-                            added.id().toString(),
-                            "address",
-                            added.address()),
+            Peer added = withAdmin(admin -> admin.addNode(address));
+            printResult(
+                    Map.of("node", added.id().node(), "peer", added.id(), "address", added.address()),
                     "node " + added.id().node() + " at " + added.address() + " is part of the cluster");
         }
     }
@@ -176,15 +155,9 @@ public final class NodesCommand extends CommandGroup {
                 "  quorate nodes zone n1 east/rack-a",
                 "  quorate nodes zone n1 --none"
             })
-    static final class Zone implements Runnable {
+    static final class Zone extends OnCluster implements Runnable {
         @Spec
         private CommandSpec spec;
-
-        @Mixin
-        private ClusterOptions cluster;
-
-        @Mixin
-        private Output output;
 
         @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
         private NodeId node;
@@ -205,9 +178,8 @@ public final class NodesCommand extends CommandGroup {
             if (none == (zone != null)) {
                 throw new ParameterException(spec.commandLine(), "name a ZONE, or say --none");
             }
-            NodeInfo placed =
-                    cluster.admin(output::progress, admin -> admin.typed().placeNode(node, none ? "" : zone));
-            output.print(AdminJson.write(placed), "node " + node + " is in " + (none ? "no zone" : "zone " + zone));
+            NodeInfo placed = ask(admin -> admin.placeNode(node, none ? "" : zone));
+            printResult(placed, "node " + node + " is in " + (none ? "no zone" : "zone " + zone));
         }
     }
 
@@ -222,13 +194,7 @@ public final class NodesCommand extends CommandGroup {
                         + " raid rebuild' does so at once."
             },
             footer = {"  quorate nodes chunks n7 spare", "  quorate nodes chunks n3 none"})
-    static final class Chunks implements Runnable {
-        @Mixin
-        private ClusterOptions cluster;
-
-        @Mixin
-        private Output output;
-
+    static final class Chunks extends OnCluster implements Runnable {
         @Parameters(index = "0", paramLabel = "NODE", description = "Name of the node.")
         private NodeId node;
 
@@ -237,14 +203,14 @@ public final class NodesCommand extends CommandGroup {
 
         @Override
         public void run() {
-            cluster.admin(output::progress, admin -> admin.typed().useNode(node, use));
+            ask(admin -> admin.useNode(node, use));
             String gets =
                     switch (use) {
                         case NORMAL -> "gets chunks as any other";
                         case SPARE -> "is a spare: it gets chunks from rebuilds only";
                         case NONE -> "gets no chunks, and what it has will be moved to others";
                     };
-            output.print(Map.of("node", node.value(), "chunks", use.toString()), "node " + node + " " + gets);
+            printResult(Map.of("node", node, "chunks", use.toString()), "node " + node + " " + gets);
         }
     }
 
@@ -263,13 +229,7 @@ public final class NodesCommand extends CommandGroup {
                         + " added again as a new peer, also under the same name."
             },
             footer = {"  quorate nodes remove n3", "  quorate nodes remove n3 --yes"})
-    static final class Remove implements Runnable {
-        @Mixin
-        private ClusterOptions cluster;
-
-        @Mixin
-        private Output output;
-
+    static final class Remove extends OnCluster implements Runnable {
         @Parameters(paramLabel = "NODE", description = "Name of the node.")
         private NodeId node;
 
@@ -278,10 +238,10 @@ public final class NodesCommand extends CommandGroup {
 
         @Override
         public void run() {
-            NodeInfo removed = cluster.admin(output::progress, admin -> {
+            NodeInfo removed = withAdmin(admin -> {
                 NodeInfo known = admin.typed().removableNode(node);
                 if (known.isRegistered()) {
-                    Confirmation.of(output)
+                    Confirmation.of(output())
                             .require(
                                     confirmed,
                                     "node " + known.peer() + " at "
@@ -290,7 +250,7 @@ public final class NodesCommand extends CommandGroup {
                 }
                 return admin.typed().removeNode(node);
             });
-            output.print(AdminJson.write(removed), "node " + node + " is removed from the cluster");
+            printResult(removed, "node " + node + " is removed from the cluster");
         }
     }
 }

@@ -1,12 +1,10 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.NodeId;
@@ -18,7 +16,6 @@ import java.util.Map;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,24 +40,11 @@ import picocli.CommandLine.Parameters;
         })
 public final class PeersCommand extends CommandGroup {
     /** What they have in common. */
-    abstract static class OnShard implements Runnable {
-        @Mixin
-        private ClusterOptions cluster;
-
-        @Mixin
-        private Output output;
-
-        @Parameters(index = "0", paramLabel = "SHARD", description = "Name of the shard.")
-        private ShardId shard;
-
-        ShardId shard() {
-            return shard;
-        }
-
+    abstract static class OnShard extends OnOneShard implements Runnable {
         void change(Consumer<ClusterAdmin> change) {
-            ReplicaStatus leader = cluster.admin(output::progress, admin -> {
+            ReplicaStatus leader = withAdmin(admin -> {
                 change.accept(admin);
-                return admin.typed().leader(shard);
+                return admin.typed().leader(shard());
             });
             StringBuilder text = new StringBuilder();
             for (Peer peer : leader.peers()) {
@@ -68,14 +52,14 @@ public final class PeersCommand extends CommandGroup {
                 text.append(String.format(
                         "%-36s %-22s %s%s%n", peer.id(), peer.address(), peer.role(), leads ? ", leads" : ""));
             }
-            if (shard.equals(ShardId.METADATA)) {
+            if (shard().equals(ShardId.METADATA)) {
                 MetadataVoters.warn(
                         Collections.frequency(
                                 leader.peers().stream().map(Peer::role).toList(), Role.VOTER),
-                        output);
+                        output());
             }
-            output.print(
-                    Map.of("shard", shard.value(), "peers", AdminJson.write(leader.peers())),
+            printResult(
+                    Map.of("shard", shard(), "peers", leader.peers()),
                     text.toString().stripTrailing());
         }
     }

@@ -1,14 +1,12 @@
 package io.quorate.cli.command.cluster;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ConflictOptions;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
-import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
@@ -62,18 +60,12 @@ public final class ShardsCommand extends CommandGroup {
             description =
                     "Lists the shards, their applications and the versions in force, states, engines and members.",
             footer = "  quorate shards list --json")
-    static final class ListShards implements Runnable {
-        @Mixin
-        private ClusterOptions cluster;
-
-        @Mixin
-        private Output output;
-
+    static final class ListShards extends OnCluster implements Runnable {
         private record Row(@JsonUnwrapped ShardInfo record, Optional<LogVersions> versions, String consensus) {}
 
         @Override
         public void run() {
-            List<Row> shards = cluster.admin(output::progress, ListShards::withVersions);
+            List<Row> shards = withAdmin(ListShards::withVersions);
             StringBuilder text = new StringBuilder();
             for (Row row : shards) {
                 ShardDescriptor descriptor = row.record().descriptor();
@@ -89,8 +81,7 @@ public final class ShardsCommand extends CommandGroup {
                         descriptor.consensus(),
                         members(row.record())));
             }
-            output.print(
-                    AdminJson.write(Map.of("shards", shards)), text.toString().stripTrailing());
+            printResult(Map.of("shards", shards), text.toString().stripTrailing());
         }
 
         /** The versions in force are the leaders' to tell; a shard without a leader has none here. */
@@ -123,13 +114,7 @@ public final class ShardsCommand extends CommandGroup {
                 "  quorate shards create ledger --consensus paxos",
                 "  quorate shards create carts --consensus gossip --conflicts siblings"
             })
-    static final class Create implements Runnable {
-        @Mixin
-        private ClusterOptions cluster;
-
-        @Mixin
-        private Output output;
-
+    static final class Create extends OnCluster implements Runnable {
         @Parameters(paramLabel = "SHARD", description = "Name: lower-case letters, digits, dashes.")
         private ShardId shard;
 
@@ -165,12 +150,9 @@ public final class ShardsCommand extends CommandGroup {
         @Override
         public void run() {
             Consensus consensus = conflicts.apply(engine.consensus());
-            ShardInfo created = cluster.admin(output::progress, admin -> admin.typed()
-                    .createShard(shard, application, nodes, replicas, consensus));
+            ShardInfo created = ask(admin -> admin.createShard(shard, application, nodes, replicas, consensus));
             boolean existed = created.state() == ShardInfo.State.ACTIVE;
-            output.print(
-                    AdminJson.write(created),
-                    "shard " + shard + (existed ? " exists already, on" + members(created) : " is ready"));
+            printResult(created, "shard " + shard + (existed ? " exists already, on" + members(created) : " is ready"));
         }
     }
 }

@@ -1,8 +1,7 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Confirmation;
-import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,13 +28,7 @@ import picocli.CommandLine.Parameters;
                     + " from the cluster with 'quorate nodes remove', after which the removal is done."
         },
         footer = {"  quorate shards remove orders", "  quorate shards remove orders --yes"})
-final class ShardsRemoveCommand implements Runnable {
-    @Mixin
-    private ClusterOptions cluster;
-
-    @Mixin
-    private Output output;
-
+final class ShardsRemoveCommand extends OnCluster implements Runnable {
     @Parameters(paramLabel = "SHARD", description = "Its name.")
     private ShardId shard;
 
@@ -45,15 +37,15 @@ final class ShardsRemoveCommand implements Runnable {
 
     @Override
     public void run() {
-        cluster.admin(output::progress, admin -> {
+        withAdmin(admin -> {
             Optional<String> loss = shard.equals(ShardId.METADATA) ? Optional.empty() : loss(admin);
             // where it is not there, the cluster says whether it ever was
-            loss.ifPresent(text -> Confirmation.of(output).require(confirmed, text));
+            loss.ifPresent(text -> Confirmation.of(output()).require(confirmed, text));
             admin.removeShard(shard);
-            loss.ifPresent(output::progress);
+            loss.ifPresent(output()::progress);
             return shard;
         });
-        output.print(Map.of("removed", shard.value()), "shard " + shard + " is removed");
+        printResult(Map.of("removed", shard), "shard " + shard + " is removed");
     }
 
     /** What goes with the shard; empty if it is not there. */

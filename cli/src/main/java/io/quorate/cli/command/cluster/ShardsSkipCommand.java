@@ -1,11 +1,9 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.statemachine.cluster.metadata.SkipInfo;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
@@ -13,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -38,13 +35,7 @@ import picocli.CommandLine.Parameters;
             "  quorate shards skip orders --lsn 4711 --yes",
             "  quorate shards skip orders --lsn 4711 --without n3 --yes"
         })
-final class ShardsSkipCommand implements Runnable {
-    @Mixin
-    private ClusterOptions cluster;
-
-    @Mixin
-    private Output output;
-
+final class ShardsSkipCommand extends OnCluster implements Runnable {
     @Parameters(paramLabel = "SHARD", description = "Its name.")
     private ShardId shard;
 
@@ -70,10 +61,9 @@ final class ShardsSkipCommand implements Runnable {
 
     @Override
     public void run() {
-        Confirmation.of(output).require(confirmed, loss());
-        SkipInfo record =
-                cluster.admin(output::progress, admin -> admin.typed().skipEntry(shard, lsn, Set.copyOf(without)));
-        output.print(AdminJson.write(record), "entry " + lsn + " of shard " + shard + " is skipped on all replicas");
+        Confirmation.of(output()).require(confirmed, loss());
+        SkipInfo record = ask(admin -> admin.skipEntry(shard, lsn, Set.copyOf(without)));
+        printResult(record, "entry " + lsn + " of shard " + shard + " is skipped on all replicas");
     }
 
     private String loss() {

@@ -1,15 +1,12 @@
 package io.quorate.cli.command.cluster;
 
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogVersions;
 import java.util.OptionalInt;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,13 +27,7 @@ import picocli.CommandLine.Parameters;
             "There is no way back: versions never go down."
         },
         footer = {"  quorate shards upgrade orders --dry-run", "  quorate shards upgrade orders --apply-version 2"})
-final class ShardsUpgradeCommand implements Runnable {
-    @Mixin
-    private ClusterOptions cluster;
-
-    @Mixin
-    private Output output;
-
+final class ShardsUpgradeCommand extends OnCluster implements Runnable {
     @Parameters(paramLabel = "SHARD", description = "Its name; 'meta' for the cluster's own.")
     private ShardId shard;
 
@@ -53,8 +44,8 @@ final class ShardsUpgradeCommand implements Runnable {
     @Override
     public void run() {
         OptionalInt wanted = applyVersion == null ? OptionalInt.empty() : OptionalInt.of(applyVersion);
-        Upgrade answer = cluster.admin(output::progress, admin -> admin.typed().upgradeShard(shard, wanted, dryRun));
-        output.print(AdminJson.write(answer), text(answer));
+        Upgrade answer = ask(admin -> admin.upgradeShard(shard, wanted, dryRun));
+        printResult(answer, text(answer));
     }
 
     private String text(Upgrade answer) {

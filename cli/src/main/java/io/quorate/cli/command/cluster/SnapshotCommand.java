@@ -34,8 +34,7 @@ public final class SnapshotCommand extends CommandGroup {
     public static final class Take extends OnOneShard implements Callable<Integer> {
         @Override
         public Integer call() {
-            Map<String, ReplicaResult<Logged>> taken =
-                    cluster().admin(output()::progress, admin -> admin.typed().checkpoint(shard()));
+            Map<String, ReplicaResult<Logged>> taken = ask(admin -> admin.checkpoint(shard()));
             StringBuilder text = new StringBuilder();
             taken.forEach((node, answer) -> text.append(String.format(
                     "%-10s %s%n",
@@ -44,9 +43,9 @@ public final class SnapshotCommand extends CommandGroup {
                             .map(at -> "lsn " + at.lsn())
                             .or(answer::error)
                             .orElseThrow())));
-            output().print(
-                            Map.of("shard", shard().value(), "nodes", EachReplica.json(taken)),
-                            text.toString().stripTrailing());
+            printResult(
+                    Map.of("shard", shard(), "nodes", EachReplica.json(taken)),
+                    text.toString().stripTrailing());
             return code(taken.values()).status();
         }
 

@@ -1,9 +1,8 @@
 package io.quorate.cli.command.cluster;
 
 import io.quorate.cli.command.support.Amount;
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.host.ShardVerification.Replica;
 import io.quorate.statemachine.host.ShardVerification.Result;
@@ -14,7 +13,6 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Compares the replicas of shards. */
@@ -29,14 +27,8 @@ import picocli.CommandLine.Parameters;
             "Exits with 1 if replicas differ, and otherwise with 7 if one could not be compared."
         },
         footer = {"  quorate verify", "  quorate verify orders --json"})
-public final class VerifyCommand implements Callable<Integer> {
+public final class VerifyCommand extends OnCluster implements Callable<Integer> {
     private static final int DIGEST_DIGITS = 16;
-
-    @Mixin
-    private ClusterOptions cluster;
-
-    @Mixin
-    private Output output;
 
     @Parameters(paramLabel = "SHARD", arity = "0..1", description = "Its name. Default: all shards.")
     private ShardId shard;
@@ -48,12 +40,12 @@ public final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<ShardVerification> found =
-                cluster.admin(output::progress, admin -> shard == null ? admin.verify() : List.of(admin.verify(shard)));
+                withAdmin(admin -> shard == null ? admin.verify() : List.of(admin.verify(shard)));
         Result worst = found.stream()
                 .map(ShardVerification::result)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
-        output.print(
+        printResult(
                 new Json(
                         worst,
                         found.stream()

@@ -5,7 +5,6 @@ import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.OnOneShard;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.wal.log.Lsn;
@@ -52,8 +51,7 @@ public final class SlotsCommand extends CommandGroup {
     static final class ListSlots extends OnOneShard implements Runnable {
         @Override
         public void run() {
-            List<SlotInfo> slots =
-                    cluster().admin(output()::progress, admin -> admin.typed().slots(shard()));
+            List<SlotInfo> slots = ask(admin -> admin.slots(shard()));
             StringBuilder text = new StringBuilder();
             for (SlotInfo slot : slots) {
                 text.append(String.format(
@@ -65,11 +63,11 @@ public final class SlotsCommand extends CommandGroup {
                         slot.heldBytes(),
                         slot.maxBytes() > 0 ? " of at most " + slot.maxBytes() : ""));
             }
-            output().print(
-                            AdminJson.write(Map.of("slots", slots)),
-                            text.isEmpty()
-                                    ? "shard " + shard() + " has no slots"
-                                    : text.toString().stripTrailing());
+            printResult(
+                    Map.of("slots", slots),
+                    text.isEmpty()
+                            ? "shard " + shard() + " has no slots"
+                            : text.toString().stripTrailing());
         }
     }
 
@@ -89,17 +87,10 @@ public final class SlotsCommand extends CommandGroup {
         @Override
         public final void run() {
             SlotCommand command = command(slot);
-            Logged answer =
-                    cluster().admin(output()::progress, admin -> admin.typed().changeSlot(shard(), command));
-            output().print(
-                            Map.of(
-                                    "shard",
-                                    shard().value(),
-                                    "slot",
-                                    slot,
-                                    "lsn",
-                                    answer.lsn().value()),
-                            "slot " + slot + " of shard " + shard() + " " + done());
+            Logged answer = ask(admin -> admin.changeSlot(shard(), command));
+            printResult(
+                    Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()),
+                    "slot " + slot + " of shard " + shard() + " " + done());
         }
     }
 

@@ -135,21 +135,15 @@ public final class ArchiveCommand extends CommandGroup {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
             }
             SlotCommand command = new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false);
-            Logged answer = cluster().admin(output()::progress, admin -> {
+            Logged answer = withAdmin(admin -> {
                 if (!unchecked) {
                     admin.checkArchive(shard(), ArchiveOptions.forNodes(place)).forEach(output()::note);
                 }
                 return admin.typed().changeSlot(shard(), command);
             });
-            output().print(
-                            Map.of(
-                                    "shard",
-                                    shard().value(),
-                                    "place",
-                                    place,
-                                    "lsn",
-                                    answer.lsn().value()),
-                            "shard " + shard() + " is archived to " + place);
+            printResult(
+                    Map.of("shard", shard(), "place", place, "lsn", answer.lsn()),
+                    "shard " + shard() + " is archived to " + place);
         }
     }
 
@@ -167,7 +161,7 @@ public final class ArchiveCommand extends CommandGroup {
             Confirmation.of(output())
                     .require(confirmed, "what shard " + shard() + " is told from now on is not archived");
             SlotCommand command = SlotCommand.of(Operation.DROP, SLOT);
-            Logged answer = cluster().admin(output()::progress, admin -> {
+            Logged answer = withAdmin(admin -> {
                 try {
                     return admin.typed().changeSlot(shard(), command);
                 } catch (AdminException e) {
@@ -177,9 +171,7 @@ public final class ArchiveCommand extends CommandGroup {
                     throw e;
                 }
             });
-            output().print(
-                            Map.of("shard", shard().value(), "lsn", answer.lsn().value()),
-                            "shard " + shard() + " is archived no more");
+            printResult(Map.of("shard", shard(), "lsn", answer.lsn()), "shard " + shard() + " is archived no more");
         }
 
         /** Returns whether the slot could not be dropped because it went with the role of primary. */

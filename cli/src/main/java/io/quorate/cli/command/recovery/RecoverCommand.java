@@ -1,9 +1,8 @@
 package io.quorate.cli.command.recovery;
 
-import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.OnCluster;
 import io.quorate.failover.recovery.ClusterRecovery;
 import io.quorate.failover.recovery.RecoveryResult;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Continues without nodes that are permanently lost. */
@@ -30,13 +28,7 @@ import picocli.CommandLine.Option;
                     + " failure or a crash, repeat it. The exit code is 7 if a shard has no survivor or could not be recovered."
         },
         footer = {"  quorate recover --lost n2,n3 --dry-run", "  quorate recover --lost n2,n3 --yes"})
-public final class RecoverCommand implements Callable<Integer> {
-    @Mixin
-    private ClusterOptions cluster;
-
-    @Mixin
-    private Output output;
-
+public final class RecoverCommand extends OnCluster implements Callable<Integer> {
     @Option(
             names = "--lost",
             paramLabel = "NODE",
@@ -53,27 +45,27 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return cluster.admin(output::progress, admin -> run(new ClusterRecovery(admin, output::progress)))
+        return withAdmin(admin -> run(new ClusterRecovery(admin, output()::progress)))
                 .status();
     }
 
     private ExitCode run(ClusterRecovery recovery) {
         RecoveryPlan plan = recovery.plan(Set.copyOf(lost));
         if (dryRun) {
-            output.print(
+            printResult(
                     RecoveryReport.json(plan),
                     RecoveryReport.text(plan) + "\nThis was a dry run; nothing was changed.");
             return ExitCode.OK;
         }
-        if (!output.json()) {
-            output.line(RecoveryReport.text(plan));
+        if (!output().json()) {
+            output().line(RecoveryReport.text(plan));
         }
-        Confirmation.of(output)
+        Confirmation.of(output())
                 .require(
                         confirmed,
                         "the nodes " + plan.named() + " can never rejoin, and writes that only they have will be lost");
         RecoveryResult result = recovery.recover(plan);
-        output.print(RecoveryReport.json(result), RecoveryReport.text(result));
+        printResult(RecoveryReport.json(result), RecoveryReport.text(result));
         return result.isComplete() ? ExitCode.OK : ExitCode.PARTLY;
     }
 }

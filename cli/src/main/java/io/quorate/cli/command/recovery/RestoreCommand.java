@@ -113,15 +113,15 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         Restored done = snapshot == null
                 ? restore(archive.open(place), Optional.of(ArchiveOptions.forNodes(place)))
                 : objects(snapshot.shard(), this::restoreSnapshot);
-        output().print(
-                        Map.of(
-                                "shard",
-                                shard().value(),
-                                "restored",
-                                done.last().value(),
-                                "lsn",
-                                done.first().value()),
-                        "shard " + shard() + " is restored up to entry " + done.last() + ", and takes writes");
+        printResult(
+                Map.of(
+                        "shard",
+                        shard(),
+                        "restored",
+                        done.last().value(),
+                        "lsn",
+                        done.first().value()),
+                "shard " + shard() + " is restored up to entry " + done.last() + ", and takes writes");
     }
 
     private Restored restoreSnapshot(StripedStore store) throws IOException {
@@ -137,7 +137,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
 
     private Restored restore(Archive from, Optional<String> forNodes) {
         ArchiveRestore.Until until = reachable(from.manifest());
-        boolean exists = cluster().admin(output()::progress, this::exists);
+        boolean exists = withAdmin(this::exists);
         if (exists && !resume) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
@@ -145,10 +145,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                             + " exists: choose another name, or remove it; --resume goes on with one that an earlier restore left"
                             + " incomplete");
         }
-        return cluster()
-                .admin(
-                        output()::progress,
-                        admin -> restore(new ShardRestore(admin, from, forNodes, until, progress(from, until))));
+        return withAdmin(admin -> restore(new ShardRestore(admin, from, forNodes, until, progress(from, until))));
     }
 
     private ArchiveRestore.Until reachable(ArchiveManifest manifest) {

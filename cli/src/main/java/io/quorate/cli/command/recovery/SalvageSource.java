@@ -152,7 +152,7 @@ sealed interface SalvageSource {
 
         private boolean holds(String address, SetAsideReplica replica) {
             try {
-                calls.call(address, SalvageOperations.HOLDS, request(replica, 0), ClusterCalls.STEP);
+                calls.call(address, SalvageOperations.HOLDS, request(replica, 0));
                 return true;
             } catch (AdminException absent) {
                 return false; // A caller without the role is refused again when it asks for the report.

@@ -90,9 +90,8 @@ final class StandbyArbiterCommand extends CommandGroup {
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage());
             }
-            return print(
-                    output(), shard(), Optional.of(cluster().admin(output()::progress, admin -> ArbiterAdmin.of(admin)
-                            .set(shard(), settings))));
+            return print(output(), shard(), Optional.of(withAdmin(admin -> ArbiterAdmin.of(admin)
+                    .set(shard(), settings))));
         }
     }
 
@@ -107,8 +106,8 @@ final class StandbyArbiterCommand extends CommandGroup {
     static final class ShowArbiter extends OnOneShard implements Callable<Integer> {
         @Override
         public Integer call() {
-            return print(output(), shard(), cluster().admin(output()::progress, admin -> ArbiterAdmin.of(admin)
-                    .status(shard())));
+            return print(
+                    output(), shard(), withAdmin(admin -> ArbiterAdmin.of(admin).status(shard())));
         }
     }
 
@@ -136,7 +135,7 @@ final class StandbyArbiterCommand extends CommandGroup {
                     .require(
                             confirmed,
                             "the primary of " + shard() + " is no longer fenced when its standby is promoted");
-            return print(output(), shard(), cluster().admin(output()::progress, admin -> {
+            return print(output(), shard(), withAdmin(admin -> {
                 ArbiterAdmin arbiters = ArbiterAdmin.of(admin);
                 if (force) {
                     arbiters.forceRemove(shard());

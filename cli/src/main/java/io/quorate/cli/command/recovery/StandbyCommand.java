@@ -101,9 +101,8 @@ public final class StandbyCommand extends CommandGroup {
         @Override
         public void run() {
             Consensus consensus = engine.consensus();
-            ShardInfo created = cluster().admin(output()::progress, admin -> admin.typed()
-                    .createStandby(shard(), application, nodes, replicas, consensus));
-            output().print(AdminJson.write(created), "standby " + shard() + " waits for its primary: attach it there");
+            ShardInfo created = ask(admin -> admin.createStandby(shard(), application, nodes, replicas, consensus));
+            printResult(created, "standby " + shard() + " waits for its primary: attach it there");
         }
     }
 
@@ -173,18 +172,10 @@ public final class StandbyCommand extends CommandGroup {
                     new ShipTarget(nodes.addresses(), Optional.ofNullable(as), compression, batches.batching());
             SlotCommand command =
                     new SlotCommand(Operation.CREATE, slot, Lsn.ZERO, maxBytes, target.toString(), awaited);
-            Logged answer =
-                    cluster().admin(output()::progress, admin -> admin.typed().changeSlot(shard(), command));
-            output().print(
-                            Map.of(
-                                    "shard",
-                                    shard().value(),
-                                    "slot",
-                                    slot,
-                                    "lsn",
-                                    answer.lsn().value()),
-                            "shard " + shard() + " is sent to " + target + "; see 'quorate standby list " + shard()
-                                    + "'");
+            Logged answer = ask(admin -> admin.changeSlot(shard(), command));
+            printResult(
+                    Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()),
+                    "shard " + shard() + " is sent to " + target + "; see 'quorate standby list " + shard() + "'");
         }
     }
 
@@ -196,24 +187,22 @@ public final class StandbyCommand extends CommandGroup {
     static final class ListStandbys extends OnOneShard implements Runnable {
         @Override
         public void run() {
-            List<SlotInfo> slots =
-                    cluster().admin(output()::progress, admin -> admin.typed().slots(shard()));
+            List<SlotInfo> slots = ask(admin -> admin.slots(shard()));
             List<SlotInfo> standbys =
                     slots.stream().filter(slot -> !slot.target().isEmpty()).toList();
             ObjectNode answer = AdminJson.write(Map.of("standbys", standbys));
             StringBuilder text = new StringBuilder();
             standbys.forEach(slot -> text.append(describe(slot)).append(System.lineSeparator()));
-            cluster()
-                    .admin(output()::progress, admin -> StandbyArbiterCommand.statusIfGuarded(admin, shard()))
+            withAdmin(admin -> StandbyArbiterCommand.statusIfGuarded(admin, shard()))
                     .ifPresent(status -> {
                         answer.set("arbiter", StandbyArbiterCommand.json(status));
                         text.append(StandbyArbiterCommand.describe(status));
                     });
-            output().print(
-                            answer,
-                            text.isEmpty()
-                                    ? "shard " + shard() + " has no standbys"
-                                    : text.toString().stripTrailing());
+            printResult(
+                    answer,
+                    text.isEmpty()
+                            ? "shard " + shard() + " has no standbys"
+                            : text.toString().stripTrailing());
         }
 
         private static String describe(SlotInfo slot) {
@@ -265,17 +254,10 @@ public final class StandbyCommand extends CommandGroup {
         public void run() {
             Confirmation.of(output()).require(confirmed, "standby " + slot + " of shard " + shard() + " falls behind");
             SlotCommand command = SlotCommand.of(Operation.DROP, slot);
-            Logged answer =
-                    cluster().admin(output()::progress, admin -> admin.typed().changeSlot(shard(), command));
-            output().print(
-                            Map.of(
-                                    "shard",
-                                    shard().value(),
-                                    "slot",
-                                    slot,
-                                    "lsn",
-                                    answer.lsn().value()),
-                            "nothing more is sent to standby " + slot + " of shard " + shard());
+            Logged answer = ask(admin -> admin.changeSlot(shard(), command));
+            printResult(
+                    Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()),
+                    "nothing more is sent to standby " + slot + " of shard " + shard());
         }
     }
 
@@ -302,7 +284,7 @@ public final class StandbyCommand extends CommandGroup {
         public void run() {
             Confirmation.of(output())
                     .require(confirmed, "what the primary of " + shard() + " has acknowledged and not sent is lost");
-            Switchover answer = cluster().admin(output()::progress, this::promote);
+            Switchover answer = withAdmin(this::promote);
             long last = answer.lsn() - 1;
             String text = "shard " + shard()
                     + " takes writes from now on; of its primary it has everything up to entry " + last;
@@ -320,7 +302,7 @@ public final class StandbyCommand extends CommandGroup {
                         ". The primary's log differs from this one before that entry, too: 'quorate standby rejoin' in its cluster"
                                 + " saves what only it has";
             }
-            output().print(AdminJson.write(answer), text);
+            printResult(answer, text);
         }
 
         /** Promoting again changes nothing, and returns the report of what was lost. */
@@ -360,14 +342,12 @@ public final class StandbyCommand extends CommandGroup {
         @Override
         public void run() {
             Confirmation.of(output()).require(confirmed, "shard " + shard() + " takes no more writes");
-            Switchover answer = cluster().admin(output()::progress, admin -> {
+            Switchover answer = withAdmin(admin -> {
                 Switchover demoted = admin.typed().demoteShard(shard());
                 LapseNotices.afterDemotion(admin, shard(), output());
                 return demoted;
             });
-            output().print(
-                            AdminJson.write(answer),
-                            "shard " + shard() + " takes no more writes; its last entry is " + answer.lsn());
+            printResult(answer, "shard " + shard() + " takes no more writes; its last entry is " + answer.lsn());
         }
     }
 }

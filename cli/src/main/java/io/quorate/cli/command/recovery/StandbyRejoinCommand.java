@@ -77,8 +77,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
 
     @Override
     public void run() {
-        ReplicaStatus leader =
-                cluster().admin(output()::progress, admin -> admin.typed().leader(shard()));
+        ReplicaStatus leader = ask(admin -> admin.leader(shard()));
         long last = leader.appliedLsn();
         if (!leader.isStandby() || leader.fork().isEmpty()) {
             throw new CommandFailure(
@@ -86,7 +85,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
                     "no standby took the place of shard " + shard() + " as far as it knows; it is "
                             + (leader.isStandby() ? "a standby: attach it to its primary" : "a primary"));
         }
-        LogFork found = cluster().admin(output()::progress, admin -> admin.findFork(shard()));
+        LogFork found = withAdmin(admin -> admin.findFork(shard()));
         long fork = found.common().value();
         List<String> files = filesToDrop();
         if (last <= fork && files.isEmpty()) {
@@ -112,25 +111,25 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
         }
         String application = leader.application();
         Consensus consensus = leader.descriptor().orElseThrow().consensus();
-        cluster().admin(output()::progress, admin -> {
+        withAdmin(admin -> {
             LapseNotices.announce(admin, shard(), output());
             admin.removeShard(shard());
             return admin.typed().createStandby(shard(), application, nodes, nodes.size(), consensus);
         });
-        output().print(
-                        Map.of(
-                                "shard",
-                                shard().value(),
-                                "fork",
-                                fork,
-                                "exact",
-                                found.doubt().isEmpty(),
-                                "saved",
-                                saved,
-                                "file",
-                                file.toString()),
-                        "shard " + shard() + " is a standby that waits for its primary; " + what
-                                + (inLog ? " behind entry " + fork + " are in " : " is in ") + file);
+        printResult(
+                Map.of(
+                        "shard",
+                        shard(),
+                        "fork",
+                        fork,
+                        "exact",
+                        found.doubt().isEmpty(),
+                        "saved",
+                        saved,
+                        "file",
+                        file.toString()),
+                "shard " + shard() + " is a standby that waits for its primary; " + what
+                        + (inLog ? " behind entry " + fork + " are in " : " is in ") + file);
     }
 
     /** @param expected where the fork is unless the shard was restored from a backup */
@@ -148,8 +147,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
 
     /** The shard may have been promoted while the operator was asked, or while its entries were saved. */
     private void requireUnchanged(long last) {
-        ReplicaStatus now =
-                cluster().admin(output()::progress, admin -> admin.typed().leader(shard()));
+        ReplicaStatus now = ask(admin -> admin.leader(shard()));
         if (!now.isStandby() || now.appliedLsn() > last) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
@@ -159,7 +157,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
 
     /** Refuses with all names: no other command lists those of a standby. */
     private List<String> filesToDrop() {
-        List<String> files = cluster().admin(output()::progress, admin -> {
+        List<String> files = withAdmin(admin -> {
             try (ClusterObjects objects = admin.objects(shard())) {
                 return objects.files();
             }
@@ -193,7 +191,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
             throw new CommandFailure(ExitCode.USAGE, file + " exists already; nothing was changed");
         }
         output().note("the log does not reach back to the fork, so all keys of the shard are saved");
-        return cluster().admin(output()::progress, admin -> {
+        return withAdmin(admin -> {
             ClusterCalls calls = NodeModules.calls(admin);
             SalvageOperations.Copy request = new SalvageOperations.Copy(shard(), "'quorate standby rejoin' copied it");
             SetAsideReplica copy = calls.call(leader, SalvageOperations.COPY, request, AdminProtocol.MOST_TIMEOUT);

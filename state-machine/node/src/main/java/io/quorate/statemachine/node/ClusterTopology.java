@@ -4,7 +4,6 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
-import io.quorate.statemachine.cluster.metadata.NodeInfo;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
@@ -19,7 +18,6 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -128,7 +126,7 @@ public final class ClusterTopology {
         peers.forEach(peer -> members.put(peer.id().node(), peer.role()));
         return new Shard(
                 Optional.of(shard.application()),
-                leader.map(status -> status.isStandby()).orElse(shard.standby()),
+                leader.map(ReplicaStatus::isStandby).orElse(shard.standby()),
                 (int) members.values().stream().filter(Role::votes).count(),
                 members,
                 leader.flatMap(ReplicaStatus::stripes).map(Redundancy::parse),
@@ -188,7 +186,7 @@ public final class ClusterTopology {
             calls.eventually(
                     System.nanoTime() + ClusterCalls.STEP.toNanos(),
                     "node " + add.node(),
-                    () -> calls.call(peer, NodeOps.HELLO, EMPTY, ClusterCalls.STEP));
+                    () -> calls.call(peer, NodeOps.HELLO, EMPTY));
             members.add(add.shard(), peer.address(), add.role());
         } else if (step instanceof Step.Remove remove) {
             members.remove(remove.shard(), remove.node());
@@ -235,13 +233,9 @@ public final class ClusterTopology {
     }
 
     private Peer registered(NodeId node, Role role) {
-        for (NodeInfo known : admin.typed().nodes()) {
-            PeerId peer = known.peer();
-            if (peer.node().equals(node)) {
-                return new Peer(peer, known.address(), role);
-            }
-        }
-        throw new AdminException("UNKNOWN_NODE", "the cluster has no node " + node);
+        return changes.registered(node, calls.deadline())
+                .orElseThrow(() -> new AdminException("UNKNOWN_NODE", "the cluster has no node " + node))
+                .withRole(role);
     }
 
     private void stripe(Step.Stripe stripe) {

@@ -4,7 +4,6 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
@@ -26,14 +25,10 @@ import java.util.function.Supplier;
 /** Lets a change that was completed earlier succeed again, although its node is down or has left the cluster since. Blocking. */
 record CompletedChanges(ClusterCalls calls, Consumer<String> progress) {
     Peer addNode(String address, Supplier<Peer> change) {
-        return orEarlierResult(change, () -> {
-            for (NodeRecord known : list(NodeOps.LIST, EMPTY).nodes()) {
-                if (known.address().equals(address)) {
-                    return Optional.of(new Peer(known.peer(), address, Role.VOTER));
-                }
-            }
-            return Optional.empty();
-        });
+        return orEarlierResult(change, () -> list(NodeOps.LIST, EMPTY).nodes().stream()
+                .filter(known -> known.address().equals(address))
+                .map(known -> known.as(Role.VOTER))
+                .findFirst());
     }
 
     void addPeer(ShardId shard, String address, Role role, Supplier<ShardMembers> change) {
@@ -106,6 +101,6 @@ record CompletedChanges(ClusterCalls calls, Consumer<String> progress) {
 
     /** Makes one attempt, because the caller's timeout may have passed. */
     private <Q, R> R list(AdminOperation<Q, R> list, Q request) {
-        return calls.call(calls.locateLeader(MetadataShard.ID, List.of()).address(), list, request, ClusterCalls.STEP);
+        return calls.call(calls.locateLeader(MetadataShard.ID, List.of()).address(), list, request);
     }
 }

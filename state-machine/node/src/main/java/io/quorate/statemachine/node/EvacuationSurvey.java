@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -121,7 +122,7 @@ final class EvacuationSurvey {
         shard.peers().forEach(peer -> members.put(peer.id(), peer));
         statusByPeer.values().stream()
                 .flatMap(status -> status.replica(shard.shard()).stream())
-                .filter(replica -> replica.leads())
+                .filter(ReplicaStatus::leads)
                 .flatMap(leader -> leader.peers().stream())
                 .forEach(peer -> members.putIfAbsent(peer.id(), peer));
         confirmed.getOrDefault(shard.shard(), Set.of()).forEach(peer -> members.putIfAbsent(peer.id(), peer));

@@ -6,7 +6,6 @@ import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.LeaderSpread;
 import io.quorate.statemachine.cluster.admin.RemainingVoters;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.LeaderMove;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
@@ -108,7 +107,7 @@ final class MemberChanges {
         Set<PeerId> answering = nodes.stream().map(node -> node.peer()).collect(Collectors.toSet());
         return nodes.stream()
                 .flatMap(node -> node.shards().stream())
-                .filter(replica -> replica.leads())
+                .filter(ReplicaStatus::leads)
                 .map(leader -> new LeaderSpread.Led(
                         leader.shard(),
                         leader.self().node(),
@@ -131,9 +130,8 @@ final class MemberChanges {
             return calls.call(leader.address(), MemberOps.TRANSFER, request, timeout.plus(STEP))
                     .leader();
         } catch (AdminException e) {
-            boolean leadsNow = calls.replicaOn(shard, target)
-                    .filter(status -> status.leads())
-                    .isPresent();
+            boolean leadsNow =
+                    calls.replicaOn(shard, target).filter(ReplicaStatus::leads).isPresent();
             if (leadsNow) {
                 return target.id();
             }
@@ -313,11 +311,11 @@ final class MemberChanges {
                 reachBy,
                 deadline,
                 "node at " + address,
-                () -> calls.call(address, NodeOps.JOIN, new NodeOps.Join(cluster), STEP));
+                () -> calls.call(address, NodeOps.JOIN, new NodeOps.Join(cluster)));
         Peer peer = new Peer(hello.peer(), hello.address(), Role.VOTER);
         calls.eventually(deadline, "node at " + address, () -> {
-            NodeStatus now = calls.call(address, StatusRequest.STATUS, StatusRequest.ALL, STEP);
-            return calls.call(now.address(), NodeOps.HELLO, EMPTY, STEP);
+            NodeStatus now = calls.call(address, StatusRequest.STATUS, StatusRequest.ALL);
+            return calls.call(now.address(), NodeOps.HELLO, EMPTY);
         });
         calls.register(peer, hello.featureLevels(), deadline);
         return peer;
@@ -337,7 +335,7 @@ final class MemberChanges {
         return calls.eventually(deadline, "the members of shard " + shard + " to be recorded", () -> {
             ReplicaStatus leader = leader(shard);
             ShardOps.Members arguments = new ShardOps.Members(shard.value(), leader.generation(), leader.peers());
-            calls.onLeader(MetadataShard.ID, ShardOps.NOTE_MEMBERS, arguments, deadline);
+            calls.onMetadata(ShardOps.NOTE_MEMBERS, arguments, deadline);
             ReplicaStatus after = leader(shard);
             if (!MemberCondition.membersIn(after).equals(MemberCondition.membersIn(leader))) {
                 throw new AdminException(AdminProtocol.CHANGING, "the members of shard " + shard + " keep changing");
@@ -464,10 +462,10 @@ final class MemberChanges {
         });
     }
 
-    private Optional<Peer> registered(NodeId node, long deadline) {
+    Optional<Peer> registered(NodeId node, long deadline) {
         return calls.nodes(deadline).stream()
                 .filter(known -> known.node().equals(node))
-                .map(known -> new Peer(known.peer(), known.address(), Role.VOTER))
+                .map(known -> known.as(Role.VOTER))
                 .findFirst();
     }
 

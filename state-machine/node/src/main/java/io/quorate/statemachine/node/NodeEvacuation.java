@@ -7,7 +7,6 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.EvacuationReport.Move;
 import io.quorate.statemachine.node.EvacuationSurvey.Replica;
 import io.quorate.statemachine.service.AdminException;
@@ -67,9 +66,7 @@ public final class NodeEvacuation {
         if (!survey.isRegistered()) {
             return alreadyRemoved();
         }
-        PeerId newcomer = admin.calls()
-                .call(address, NodeOps.HELLO, EMPTY, ClusterCalls.STEP)
-                .peer();
+        PeerId newcomer = admin.calls().call(address, NodeOps.HELLO, EMPTY).peer();
         List<Replica> replicas = survey.replicas().stream()
                 .filter(replica -> !replica.leaving().id().equals(newcomer)
                         || replica.successors().contains(replica.leaving()))

@@ -17,6 +17,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.retry.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,7 @@ final class PeerAdmission {
     private static final long CLOSE_ENTRIES = 100;
 
     private static final Duration SECOND = Duration.ofSeconds(1);
-    private static final int LONGEST_REST_SECONDS = 16;
+    private static final Backoff REST_SECONDS = new Backoff(1, 16);
 
     private final ClusterCalls calls;
     private final EntrySkipping skips;
@@ -120,7 +121,7 @@ final class PeerAdmission {
     /** Makes a peer a member, in the role that it has here; also where an earlier call for it was broken off and still goes on. */
     void put(ShardDescriptor shard, Peer peer, JoiningPeer joining) {
         Approach approach = new Approach(shard.shard(), peer);
-        int[] seconds = {0};
+        long[] seconds = {0};
         Attempts.eventually(approach::until, "'peer.put' on the leader of " + shard.shard(), () -> {
             try {
                 return tryToPut(shard, peer, approach, joining);
@@ -130,7 +131,7 @@ final class PeerAdmission {
                         Attempts.rest(SECOND, "a change of members");
                         approach.leader().ifPresent(approach::look);
                     }
-                    seconds[0] = Math.min(Math.max(1, 2 * seconds[0]), LONGEST_REST_SECONDS);
+                    seconds[0] = REST_SECONDS.after(seconds[0]);
                 }
                 throw e;
             }

@@ -56,7 +56,7 @@ final class RosterChanges {
     private Empty configure(Peer peer, ReplicaRoster roster) {
         long generation = condition.expected().generation().value();
         MemberOps.Announce news = new MemberOps.Announce(shard.shard(), generation, Optional.of(peer.id()), 0, roster);
-        return calls.call(peer, MemberOps.PUT_ROSTER, news, STEP);
+        return calls.call(peer, MemberOps.PUT_ROSTER, news);
     }
 
     /** Tells all that answer, and waits until at least one has the roster on its disk. */

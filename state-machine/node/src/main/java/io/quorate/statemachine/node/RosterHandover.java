@@ -64,7 +64,7 @@ final class RosterHandover {
 
     private boolean answers() {
         try {
-            NodeOps.Hello hello = calls.call(leaving, NodeOps.HELLO, EMPTY, ClusterCalls.STEP);
+            NodeOps.Hello hello = calls.call(leaving, NodeOps.HELLO, EMPTY);
             return hello.peer().equals(leaving.id());
         } catch (AdminException unreachable) {
             Attempts.rethrowIfDenied(unreachable);

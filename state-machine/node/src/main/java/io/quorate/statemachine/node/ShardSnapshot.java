@@ -87,7 +87,7 @@ public final class ShardSnapshot extends InputStream {
     public void close() {
         try {
             if (lsn.isEmpty()) {
-                calls.call(address, LogOps.END_SNAPSHOT, id, ClusterCalls.STEP);
+                calls.call(address, LogOps.END_SNAPSHOT, id);
             }
         } catch (AdminException e) {
             log.debug("[{}] its leader is left to end the snapshot by itself", shard, e);

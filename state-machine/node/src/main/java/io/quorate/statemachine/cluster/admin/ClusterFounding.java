@@ -68,7 +68,7 @@ public final class ClusterFounding {
         Map<String, AdminException> silent = new LinkedHashMap<>();
         for (String seed : seeds) {
             try {
-                nodes.put(seed, calls.call(seed, StatusRequest.STATUS, StatusRequest.ALL, ClusterCalls.STEP));
+                nodes.put(seed, calls.call(seed, StatusRequest.STATUS, StatusRequest.ALL));
             } catch (AdminException e) {
                 if (!Attempts.isSilence(e)) {
                     throw e;
@@ -130,7 +130,7 @@ public final class ClusterFounding {
         calls.eventually(
                 calls.afterProgress(deadline),
                 "node at " + seed,
-                () -> calls.call(seed, NodeOps.JOIN, new NodeOps.Join(cluster), ClusterCalls.STEP));
+                () -> calls.call(seed, NodeOps.JOIN, new NodeOps.Join(cluster)));
     }
 
     private ClusterId bootstrap(int voters, Map<String, NodeStatus> nodes, long deadline) {
@@ -143,7 +143,7 @@ public final class ClusterFounding {
         ShardDescriptor metadata =
                 new ShardDescriptor(cluster, MetadataShard.ID, Generation.FIRST, MetadataShard.APPLICATION, founders);
         open(metadata, !isAtWork(nodes, founders), deadline);
-        calls.onLeader(MetadataShard.ID, ShardOps.SEED, metadata, calls.afterProgress(deadline));
+        calls.onMetadata(ShardOps.SEED, metadata, calls.afterProgress(deadline));
         raiseIfNew(nodes.values(), calls.afterProgress(deadline));
         for (int i = 0; i < peers.size(); i++) {
             calls.register(
@@ -171,7 +171,7 @@ public final class ClusterFounding {
                 () -> versions.survey(MetadataShard.ID),
                 survey -> survey.silent().isEmpty());
         LogOps.Raise raise = new LogOps.Raise(MetadataShard.ID, Optional.of(level), Optional.empty(), Optional.empty());
-        calls.onLeader(MetadataShard.ID, LogOps.RAISE, raise, calls.afterProgress(deadline));
+        calls.onMetadata(LogOps.RAISE, raise, calls.afterProgress(deadline));
     }
 
     private void open(ShardDescriptor metadata, boolean found, long deadline) {
@@ -180,8 +180,7 @@ public final class ClusterFounding {
             calls.eventually(
                     calls.afterProgress(deadline),
                     "metadata shard on " + peer.address(),
-                    () -> calls.call(
-                            peer.address(), ShardOps.OPEN, ShardOps.Open.of(metadata, found), ClusterCalls.STEP));
+                    () -> calls.call(peer.address(), ShardOps.OPEN, ShardOps.Open.of(metadata, found)));
         }
     }
 

@@ -57,7 +57,7 @@ public final class EngineChecks {
             return;
         }
         try {
-            calls.call(address, ShardOps.CHECK_ENGINE, shard, ClusterCalls.STEP);
+            calls.call(address, ShardOps.CHECK_ENGINE, shard);
         } catch (AdminException e) {
             if (e.error().equals(UNKNOWN_OPERATION)) {
                 throw tooOld("the node at " + address, shard, e);
@@ -72,7 +72,7 @@ public final class EngineChecks {
         }
         String node = "node " + member.id().node();
         try {
-            calls.eventually(deadline, node, () -> calls.call(member, ShardOps.CHECK_ENGINE, shard, ClusterCalls.STEP));
+            calls.eventually(deadline, node, () -> calls.call(member, ShardOps.CHECK_ENGINE, shard));
         } catch (AdminException e) {
             if (e.error().equals(UNKNOWN_OPERATION)) {
                 throw tooOld(node, shard, e);

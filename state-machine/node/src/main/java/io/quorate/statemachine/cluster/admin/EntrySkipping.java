@@ -2,7 +2,6 @@ package io.quorate.statemachine.cluster.admin;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
@@ -10,6 +9,7 @@ import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
@@ -72,14 +72,14 @@ public final class EntrySkipping {
     public SkipRecord skip(
             ShardId shard, Lsn lsn, Set<NodeId> givenUp, BiConsumer<ShardId, NodeId> removal, long deadline) {
         SkipOps.Entry arguments = new SkipOps.Entry(shard.value(), lsn);
-        SkipOps.Pending look = calls.onLeader(MetadataShard.ID, SkipOps.LOOK, arguments, deadline);
+        SkipOps.Pending look = calls.onMetadata(SkipOps.LOOK, arguments, deadline);
         if (look.descriptor().consensus().isMultiMaster()) {
             throw AdminProtocol.needsLeader(shard);
         }
         if (!look.underWay()) {
             checkParked(look.descriptor(), lsn);
         }
-        SkipRecord record = calls.onLeader(MetadataShard.ID, SkipOps.PROPOSE, arguments, deadline);
+        SkipRecord record = calls.onMetadata(SkipOps.PROPOSE, arguments, deadline);
         if (record.state() == SkipRecord.State.PROPOSED) {
             record = conclude(record, givenUp, deadline);
         }
@@ -90,7 +90,7 @@ public final class EntrySkipping {
     }
 
     private List<SkipRecord> list(ShardId shard, Generation generation, long deadline) {
-        return calls.onLeader(MetadataShard.ID, SkipOps.LIST, new SkipOps.Find(shard, generation), deadline)
+        return calls.onMetadata(SkipOps.LIST, new SkipOps.Find(shard, generation), deadline)
                 .skips();
     }
 
@@ -166,7 +166,7 @@ public final class EntrySkipping {
                 record.withPeers(answers.asked.values()).withLost(lost),
                 decided ? SkipRecord.State.DECIDED : SkipRecord.State.WITHDRAWN,
                 answers.parked.values().stream().findFirst().flatMap(SkipOps.Halt::checksum));
-        SkipRecord concluded = calls.onLeader(MetadataShard.ID, SkipOps.CONCLUDE, arguments, deadline);
+        SkipRecord concluded = calls.onMetadata(SkipOps.CONCLUDE, arguments, deadline);
         if (concluded.state() == SkipRecord.State.WITHDRAWN) {
             throw withdrawn(concluded, answers);
         }
@@ -297,7 +297,7 @@ public final class EntrySkipping {
             }
             calls.eventually(deadline, peer.id().node() + " behind entry " + record.lsn(), () -> {
                 long applied = calls.replicaOn(shard, peer)
-                        .map(status -> status.appliedLsn())
+                        .map(ReplicaStatus::appliedLsn)
                         .orElse(-1L);
                 if (applied < record.lsn().value()) {
                     throw new AdminException(

@@ -3,7 +3,6 @@ package io.quorate.statemachine.cluster.admin;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -11,7 +10,6 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,12 +25,9 @@ record ExistingCluster(ClusterId id, List<Peer> nodes, List<PeerId> voters) {
     /** Asks the metadata leader once. */
     static ExistingCluster read(ClusterCalls calls) {
         ReplicaStatus leader = calls.locateLeader(MetadataShard.ID, List.of());
-        List<Peer> nodes = new ArrayList<>();
-        for (NodeRecord known : calls.call(leader.address(), NodeOps.LIST, EMPTY, ClusterCalls.STEP)
-                .nodes()) {
-
-            nodes.add(new Peer(known.peer(), known.address(), Role.VOTER));
-        }
+        List<Peer> nodes = calls.call(leader.address(), NodeOps.LIST, EMPTY).nodes().stream()
+                .map(node -> node.as(Role.VOTER))
+                .toList();
         List<PeerId> voters = leader.peers().stream()
                 .filter(peer -> peer.role().votes())
                 .map(Peer::id)

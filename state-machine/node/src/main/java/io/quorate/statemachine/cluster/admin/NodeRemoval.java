@@ -1,7 +1,6 @@
 package io.quorate.statemachine.cluster.admin;
 
 import io.quorate.statemachine.cluster.controller.NodeRegistry;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -17,7 +16,6 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +26,6 @@ import java.util.function.Consumer;
  * looked at: who the leaders have as members, and whether the node is alive. May be repeated after any failure. Blocking.
  */
 public final class NodeRemoval {
-    private static final Duration STEP = ClusterCalls.STEP;
-
     private final ClusterCalls calls;
     private final Consumer<String> progress;
 
@@ -40,8 +36,7 @@ public final class NodeRemoval {
 
     /** What the metadata has of the node; refused where it knows of a shard that has it as a member. */
     public NodeRecord look(NodeId node, long deadline) {
-        return calls.onLeader(
-                MetadataShard.ID, NodeOps.REMOVE, new NodeOps.Remove(node, Optional.empty(), true), deadline);
+        return calls.onMetadata(NodeOps.REMOVE, new NodeOps.Remove(node, Optional.empty(), true), deadline);
     }
 
     public NodeRecord remove(NodeId node, long deadline) {
@@ -56,7 +51,7 @@ public final class NodeRemoval {
             checkHoldsNoChunks(node, deadline);
         }
         NodeOps.Remove arguments = new NodeOps.Remove(node, Optional.of(known.peer()), false);
-        NodeRecord removed = calls.onLeader(MetadataShard.ID, NodeOps.REMOVE, arguments, calls.afterProgress(deadline));
+        NodeRecord removed = calls.onMetadata(NodeOps.REMOVE, arguments, calls.afterProgress(deadline));
         if (alive) {
             tell(known);
         }
@@ -82,7 +77,7 @@ public final class NodeRemoval {
             throw new AdminException("ALIVE", "node " + node + " answers again");
         }
         NodeOps.Remove arguments = new NodeOps.Remove(node, Optional.of(peer), false);
-        calls.onLeader(MetadataShard.ID, NodeOps.REMOVE, arguments, deadline);
+        calls.onMetadata(NodeOps.REMOVE, arguments, deadline);
     }
 
     /** A change of members that was broken off may have let it in unknown to the metadata; the leaders know. */
@@ -177,7 +172,7 @@ public final class NodeRemoval {
 
     private Optional<NodeStatus> status(NodeRecord node) {
         try {
-            return Optional.of(calls.call(node.address(), StatusRequest.STATUS, StatusRequest.ALL, STEP));
+            return Optional.of(calls.call(node.address(), StatusRequest.STATUS, StatusRequest.ALL));
         } catch (AdminException e) {
             Attempts.rethrowIfDenied(e);
             progress.accept("taken for dead: " + e.getMessage());
@@ -189,7 +184,7 @@ public final class NodeRemoval {
     private void tell(NodeRecord node) {
         try {
 
-            calls.call(node.address(), NodeOps.DISMISS, new NodeOps.Dismiss(Optional.of(node.peer())), STEP);
+            calls.call(node.address(), NodeOps.DISMISS, new NodeOps.Dismiss(Optional.of(node.peer())));
             progress.accept("node " + node.node() + " knows that it was removed; it can be stopped");
         } catch (AdminException e) {
             progress.accept("node " + node.node() + " could not be told: " + e.getMessage());

@@ -83,7 +83,7 @@ public final class ShardCreation {
         List<NodeId> nodes = planned.map(shard ->
                         shard.peers().stream().map(peer -> peer.id().node()).toList())
                 .orElse(arguments.nodes());
-        return calls.onLeader(MetadataShard.ID, ShardOps.CREATE, arguments.on(nodes, false), deadline)
+        return calls.onMetadata(ShardOps.CREATE, arguments.on(nodes, false), deadline)
                 .record();
     }
 
@@ -101,7 +101,7 @@ public final class ShardCreation {
             String address = leader.address();
             if (leader.versions().orElseThrow().featureLevel() < VersionSupport.ENGINES) {
                 // After this read, a leader that has just restarted has applied any raise.
-                calls.call(address, NodeOps.LIST, EMPTY, ClusterCalls.STEP);
+                calls.call(address, NodeOps.LIST, EMPTY);
                 leader = calls.locateLeader(MetadataShard.ID, List.of());
             }
             MetadataShard.checkAllows(leader.versions().orElseThrow().featureLevel(), consensus);
@@ -117,8 +117,7 @@ public final class ShardCreation {
     }
 
     private Optional<ShardDescriptor> dryRun(ShardOps.Create arguments, long deadline) {
-        ShardOps.Created reply =
-                calls.onLeader(MetadataShard.ID, ShardOps.CREATE, arguments.on(arguments.nodes(), true), deadline);
+        ShardOps.Created reply = calls.onMetadata(ShardOps.CREATE, arguments.on(arguments.nodes(), true), deadline);
         return reply.planned() ? Optional.of(reply.record().descriptor()) : Optional.empty();
     }
 

@@ -10,7 +10,6 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionRange;
@@ -64,9 +63,8 @@ public final class VersionRaise {
 
     private Optional<String> objection(NodeRecord record, int level) {
         try {
-            Peer node = new Peer(record.peer(), record.address(), Role.VOTER);
             VersionRange levels =
-                    calls.call(node, NodeOps.HELLO, EMPTY, ClusterCalls.STEP).featureLevels();
+                    calls.call(record.as(Role.VOTER), NodeOps.HELLO, EMPTY).featureLevels();
             return levels.contains(level)
                     ? Optional.empty()
                     : Optional.of("node " + record.node() + " has feature levels " + levels

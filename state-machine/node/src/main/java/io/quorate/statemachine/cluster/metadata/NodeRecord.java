@@ -6,6 +6,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.Set;
 import java.util.TreeSet;
@@ -57,6 +58,10 @@ public record NodeRecord(
 
     public NodeId node() {
         return peer.node();
+    }
+
+    public Peer as(Role role) {
+        return new Peer(peer, address, role);
     }
 
     public boolean isRegistered() {

@@ -19,9 +19,6 @@ public final class AdminProtocol {
     /** Operations that a node answers for callers of any cluster: the answer names its own, and the caller compares. */
     public static final Set<String> FOR_ANY_CLUSTER = Set.of("hello", "status");
 
-    /** The field that marks a node in a census that is alive, but has refused the caller. */
-    public static final String DENIED = "denied";
-
     /** Name of the error of a replica that applied an entry that all others skip: it knows that, and is parked. */
     public static final String DIVERGED = "DIVERGED";
 

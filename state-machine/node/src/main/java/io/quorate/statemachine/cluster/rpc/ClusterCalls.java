@@ -114,6 +114,15 @@ public final class ClusterCalls implements AutoCloseable {
         return send(address, operation, AdminJson.write(request), timeout);
     }
 
+    /** Makes a call that is answered within {@link #STEP}. */
+    public <Q, R> R call(String address, AdminOperation<Q, R> operation, Q request) {
+        return call(address, operation, request, STEP);
+    }
+
+    public <Q, R> R call(Peer peer, AdminOperation<Q, R> operation, Q request) {
+        return call(peer, operation, request, STEP);
+    }
+
     <R> R send(String address, AdminOperation<?, R> operation, ObjectNode arguments, Duration timeout) {
         boolean change = operation.effect() == AdminOperation.Effect.CHANGE
                 && !arguments.path("dryRun").asBoolean(false);
@@ -456,7 +465,7 @@ public final class ClusterCalls implements AutoCloseable {
 
     public void register(Peer peer, VersionRange levels, long deadline) {
         progress.accept("node " + peer.id().node() + " at " + peer.address());
-        onLeader(MetadataShard.ID, NodeOps.REGISTER, new NodeOps.Register(peer.id(), peer.address(), levels), deadline);
+        onMetadata(NodeOps.REGISTER, new NodeOps.Register(peer.id(), peer.address(), levels), deadline);
     }
 
     /** A shard's status on one node; empty if it is not served there, or nobody answers. */
@@ -518,16 +527,19 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     public <Q, R> R onMetadata(AdminOperation<Q, R> operation, Q request) {
-        return onLeader(MetadataShard.ID, operation, request, deadline());
+        return onMetadata(operation, request, deadline());
+    }
+
+    public <Q, R> R onMetadata(AdminOperation<Q, R> operation, Q request, long deadline) {
+        return onLeader(MetadataShard.ID, operation, request, deadline);
     }
 
     public List<NodeRecord> nodes(long deadline) {
-        return onLeader(MetadataShard.ID, NodeOps.LIST, EMPTY, deadline).nodes();
+        return onMetadata(NodeOps.LIST, EMPTY, deadline).nodes();
     }
 
     public List<ShardRecord> shards(long deadline) {
-        return onLeader(MetadataShard.ID, ShardOps.LIST, ShardOps.Find.ALL, deadline)
-                .shards();
+        return onMetadata(ShardOps.LIST, ShardOps.Find.ALL, deadline).shards();
     }
 
     /** How long a node may be asked to wait by one call: who has more patience calls again. */

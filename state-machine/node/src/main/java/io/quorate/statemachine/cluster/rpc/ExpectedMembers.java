@@ -11,8 +11,6 @@ import java.util.Set;
 
 /** Checks the condition on a change of members. */
 public final class ExpectedMembers {
-    /** The field of a replica's status by which a node says that it compares. */
-    public static final String SUPPORTED = "comparesMembers";
 
     private ExpectedMembers() {}
 

@@ -44,7 +44,7 @@ final class LongCall<Q, R> {
 
     private void check() {
         try {
-            calls.call(peer, NodeOps.HELLO, EMPTY, ClusterCalls.STEP);
+            calls.call(peer, NodeOps.HELLO, EMPTY);
             deadline = calls.deadline();
         } catch (AdminException e) {
             if (ClusterCalls.remaining(deadline).isZero()) {

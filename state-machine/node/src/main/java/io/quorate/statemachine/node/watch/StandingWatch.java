@@ -127,7 +127,7 @@ public final class StandingWatch {
         }
         NodeOps.Hello there;
         try {
-            there = calls.call(registered, NodeOps.HELLO, EMPTY, ClusterCalls.STEP);
+            there = calls.call(registered, NodeOps.HELLO, EMPTY);
         } catch (AdminException gone) {
             log.info("[{}] is known at {}, where nobody answers: {}", self, registered, gone.getMessage());
             return Optional.empty();

@@ -1,15 +1,10 @@
 package io.quorate.statemachine.shard.salvage;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.topology.ShardDescriptor;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -21,10 +16,7 @@ import java.util.regex.Pattern;
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record SetAsideReplica(String id, String node, Source shard, long lastLsn, String reason, String unread) {
-    /** The field of a node's status that lists these. */
-    public static final String STATUS_FIELD = "setAside";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern ID = Pattern.compile("[\\w.-]{1,200}-[0-9a-f]{8}");
 
     /** The shard that it was a replica of. */
@@ -57,18 +49,6 @@ public record SetAsideReplica(String id, String node, Source shard, long lastLsn
             throw new IllegalArgumentException("'" + id + "' is not an id that 'quorate salvage list' prints");
         }
         return id;
-    }
-
-    /** Returns those that the statuses of some nodes name, each once. */
-    public static List<SetAsideReplica> in(Collection<JsonNode> statuses) {
-        Map<String, SetAsideReplica> byId = new TreeMap<>();
-        for (JsonNode status : statuses) {
-            for (JsonNode json : status.path(STATUS_FIELD)) {
-                SetAsideReplica replica = JSON.convertValue(json, SetAsideReplica.class);
-                byId.put(replica.id(), replica);
-            }
-        }
-        return List.copyOf(byId.values());
     }
 
     /** Returns what an operator must know about some of these, and the next step; empty if there are none. */
