@@ -121,6 +121,7 @@ class PrometheusScrapeTest {
     @Test
     @Order(1)
     void everySeriesThatAQuerySelectsExistsAtTheLeanLevel() throws IOException {
+        run("leader transfer meta n1"); // only this leader exports the findings
         String queries = MonitoringFiles.ruleQueries() + " " + MonitoringFiles.dashboardQueries();
         Set<String> selectors = new TreeSet<>();
         SELECTOR.matcher(queries).results().forEach(match -> selectors.add(match.group()));
@@ -213,6 +214,8 @@ class PrometheusScrapeTest {
                 .contains(
                         "Prometheus cannot scrape " + targets.get(2) + ".",
                         "7 replica(s) have failed.",
+                        "The cluster has 1 finding(s) of the kind node_down.",
+                        "The cluster has 3 finding(s) of the kind shard_down.",
                         "4 shard(s) have a member that is not ready.",
                         "1 shard(s) have all their replicas on failed nodes.",
                         "Automatic failover is blocked by no_candidate.")

@@ -20,6 +20,8 @@ import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpClient;
@@ -75,7 +77,7 @@ class HttpAccessTest {
             operator POST /api/v1/shards
             operator DELETE /api/v1/shards/{shard}
             operator POST /api/v1/shards/{shard}/slots
-            operator PATCH /api/v1/shards/{shard}/slots/{slot}
+            writer PATCH /api/v1/shards/{shard}/slots/{slot}
             operator DELETE /api/v1/shards/{shard}/slots/{slot}
             operator PATCH /api/v1/planner
             operator PUT /api/v1/planner/maintenance/{node}
@@ -112,6 +114,15 @@ class HttpAccessTest {
                 new ClusterAdmin(addresses.subList(0, 1), Optional.of(own), Duration.ofMinutes(1), line -> {})) {
             admin.init(1);
             admin.createShard(new ShardId("orders"), "kv", List.of(), 1);
+            admin.changeSlot(
+                    new ShardId("orders"),
+                    new SlotCommand(
+                            SlotCommand.Operation.CREATE,
+                            "copy",
+                            Lsn.ZERO,
+                            0,
+                            "archive:" + directory.resolve("archive"),
+                            false));
         }
         SSLContext trusting = SSLContext.getInstance("TLS");
         trusting.init(null, new TrustManager[] {TlsMaterial.load(own).trust()}, null);
@@ -253,6 +264,22 @@ class HttpAccessTest {
         } finally {
             AUDIT.detachAppender(AUDITED);
             AUDIT.setLevel(before);
+        }
+    }
+
+    @Test
+    void aWriterMayOnlyConfirmTheSlotOfASubscription() {
+        grant("operator");
+        String confirm = "{'confirmedLsn':"
+                + withToken
+                        .post("shards/orders/slots", "{'name':'feed'}")
+                        .expect(201)
+                        .at("/lsn") + "}";
+        grant("writer");
+        withToken.json("PATCH", "shards/orders/slots/feed", confirm).expect(200);
+        withToken.json("PATCH", "shards/orders/slots/feed", "{'paused':true}").expect(403);
+        for (String slot : List.of("orders/slots/copy", "orders/slots/absent", "meta/slots/feed")) {
+            withToken.json("PATCH", "shards/" + slot, confirm).expect(403, "needs the role operator");
         }
     }
 }

@@ -26,7 +26,9 @@ class OpenApiTest {
 
         document.operations().forEach((name, operation) -> {
             HttpRoute route = routes.get(name);
-            assertThat(operation.path("x-role").asText())
+            assertThat(operation
+                            .path("x-least-role")
+                            .asText(operation.path("x-role").asText()))
                     .as(name)
                     .isEqualTo(route.role().map(AccessRole::toString).orElse("none"));
             assertThat(parameters(operation, "query")).as(name).containsExactlyInAnyOrderElementsOf(route.parameters());

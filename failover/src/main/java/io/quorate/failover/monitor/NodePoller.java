@@ -1,12 +1,11 @@
 package io.quorate.failover.monitor;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.detector.HealthCause;
 import io.quorate.failover.detector.HealthDetector;
 import io.quorate.failover.detector.PollResult;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.net.ConnectionProblem;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -58,13 +57,11 @@ final class NodePoller implements AutoCloseable {
 
     /** An older node refuses a poll just as a wiped or removed one does. Their {@code hello} tells them apart. */
     private PollResult greet(HealthDetector.Poll poll) {
-        JsonNode hello = admin.call(poll.address(), "hello", DescriptorJson.object(), poll.timeout());
-        String peer = hello.path("peer").asText();
-        if (!peer.equals(poll.peer().toString())) {
-            return stranger(poll, peer);
+        NodeOps.Hello hello = admin.call(poll.address(), NodeOps.HELLO, AdminOperation.EMPTY, poll.timeout());
+        if (!hello.peer().equals(poll.peer())) {
+            return stranger(poll, hello.peer().toString());
         }
-        String problem =
-                hello.path("dismissed").asText(hello.path(NodeProblems.PROBLEM).asText());
+        String problem = hello.dismissed().or(hello::problem).orElse("");
         return problem.isEmpty()
                 ? new PollResult.Unmonitored()
                 : new PollResult.Missed(HealthCause.NOT_SERVING, "it serves nothing: " + problem);

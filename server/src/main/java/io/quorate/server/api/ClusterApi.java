@@ -1,11 +1,17 @@
 package io.quorate.server.api;
 
+import io.quorate.failover.execute.FailoverModule;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.server.http.Lane;
 import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.Finding;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -24,6 +30,7 @@ import java.util.concurrent.RejectedExecutionException;
 public final class ClusterApi implements NodeModule {
     private static final String PREFIX = "/api/v1/";
     private static final String KEY = "shards/{shard}/keys/{key...}";
+    private static final String SLOT = "shards/{shard}/slots/{slot}";
 
     private Optional<ModuleContext> node = Optional.empty();
     /** Opened by the first request, so that a node whose API is unused pays nothing for it. */
@@ -36,49 +43,72 @@ public final class ClusterApi implements NodeModule {
     public List<HttpRoute> routes() {
         return List.of(
                 HttpRoute.open(PREFIX + "openapi.json", call -> document()),
-                status("replication/topology", ReplicationApi::topology),
-                status("replication/health", ReplicationApi::health),
-                admin("POST", "replication/failover", ReplicationApi::transfer),
-                admin("POST", "replication/promote", ReplicationApi::promote),
-                admin("POST", "replication/demote", ReplicationApi::demote),
-                admin("POST", "replication/replicas", ReplicationApi::addReplica),
-                admin("DELETE", "replication/replicas", ReplicationApi::removeReplica, "shard", "node"),
-                status("shards", ShardApi::list),
-                admin("POST", "shards", ShardApi::create),
-                status("shards/{shard}", ShardApi::get),
-                admin("DELETE", "shards/{shard}", ShardApi::remove, ApiInput.CONFIRM),
-                status("shards/{shard}/slots", ShardApi::listSlots, ApiInput.TIMEOUT),
-                admin("POST", "shards/{shard}/slots", ShardApi::createSlot),
-                admin("PATCH", "shards/{shard}/slots/{slot}", ShardApi::changeSlot),
-                admin("DELETE", "shards/{shard}/slots/{slot}", ShardApi::dropSlot, ApiInput.CONFIRM),
+                status("replication/topology", StatusRequest.STATUS, ReplicationApi::topology),
+                status("replication/health", StatusRequest.STATUS, ReplicationApi::health),
+                admin("POST", "replication/failover", MemberOps.TRANSFER, ReplicationApi::transfer),
+                admin("POST", "replication/promote", LogOps.PROMOTE, ReplicationApi::promote),
+                admin("POST", "replication/demote", LogOps.DEMOTE, ReplicationApi::demote),
+                admin("POST", "replication/replicas", MemberOps.PUT, ReplicationApi::addReplica),
+                admin(
+                        "DELETE",
+                        "replication/replicas",
+                        MemberOps.REMOVE,
+                        ReplicationApi::removeReplica,
+                        "shard",
+                        "node"),
+                status("shards", ShardOps.LIST, ShardApi::list),
+                admin("POST", "shards", ShardOps.CREATE, ShardApi::create),
+                status("shards/{shard}", ShardOps.LIST, ShardApi::get),
+                admin("DELETE", "shards/{shard}", ShardOps.REMOVE, ShardApi::remove, ApiInput.CONFIRM),
+                status("shards/{shard}/slots", LogOps.SLOTS, ShardApi::listSlots, ApiInput.TIMEOUT),
+                admin("POST", "shards/{shard}/slots", LogOps.CHANGE_SLOT, ShardApi::createSlot),
+                route(
+                        "PATCH",
+                        SLOT,
+                        ShardApi.LEAST_SLOT_ROLE,
+                        Lane.ADMIN,
+                        Set.of(ApiInput.TIMEOUT),
+                        ShardApi::changeSlot),
+                admin("DELETE", SLOT, LogOps.CHANGE_SLOT, ShardApi::dropSlot, ApiInput.CONFIRM),
                 route("GET", "shards/{shard}/keys", AccessRole.READER, Lane.KEYS, KeyApi.LIST_PARAMETERS, KeyApi::list),
                 route("GET", KEY, AccessRole.READER, Lane.KEYS, KeyApi.READ_PARAMETERS, KeyApi::get),
                 route("PUT", KEY, AccessRole.WRITER, Lane.KEYS, KeyApi.WRITE_PARAMETERS, KeyApi::put),
                 route("DELETE", KEY, AccessRole.WRITER, Lane.KEYS, KeyApi.WRITE_PARAMETERS, KeyApi::delete),
-                status("planner", PlannerApi::status, ApiInput.TIMEOUT),
-                admin("PATCH", "planner", PlannerApi::changePolicy),
-                status("planner/plan", PlannerApi::plan, ApiInput.TIMEOUT),
-                status("planner/history", PlannerApi::history, ApiInput.TIMEOUT, "limit"),
+                status("planner", FailoverModule.STATUS, PlannerApi::status, ApiInput.TIMEOUT),
+                admin("PATCH", "planner", FailoverModule.SET_POLICY, PlannerApi::changePolicy),
+                status("planner/plan", FailoverModule.PLAN, PlannerApi::plan, ApiInput.TIMEOUT),
+                status("planner/history", FailoverModule.HISTORY, PlannerApi::history, ApiInput.TIMEOUT, "limit"),
                 admin(
                         "PUT",
                         "planner/maintenance/{node}",
+                        FailoverModule.SET_POLICY,
                         (cluster, call) -> PlannerApi.maintenance(cluster, call, true)),
                 admin(
                         "DELETE",
                         "planner/maintenance/{node}",
+                        FailoverModule.SET_POLICY,
                         (cluster, call) -> PlannerApi.maintenance(cluster, call, false)),
-                admin("PUT", "planner/spares/{node}", (cluster, call) -> PlannerApi.spare(cluster, call, true)),
-                admin("DELETE", "planner/spares/{node}", (cluster, call) -> PlannerApi.spare(cluster, call, false)));
+                admin(
+                        "PUT",
+                        "planner/spares/{node}",
+                        FailoverModule.SET_POLICY,
+                        (cluster, call) -> PlannerApi.spare(cluster, call, true)),
+                admin(
+                        "DELETE",
+                        "planner/spares/{node}",
+                        FailoverModule.SET_POLICY,
+                        (cluster, call) -> PlannerApi.spare(cluster, call, false)));
     }
 
-    private HttpRoute status(String path, Operation operation, String... parameters) {
-        return route("GET", path, AccessRole.READER, Lane.STATUS, Set.of(parameters), operation);
+    private HttpRoute status(String path, AdminOperation<?, ?> declared, Operation operation, String... parameters) {
+        return route("GET", path, declared.role(), Lane.STATUS, Set.of(parameters), operation);
     }
 
-    private HttpRoute admin(String method, String path, Operation operation, String... parameters) {
+    private HttpRoute admin(
+            String method, String path, AdminOperation<?, ?> declared, Operation operation, String... parameters) {
         Set<String> all = new HashSet<>(List.of(parameters));
         all.add(ApiInput.TIMEOUT);
-        return route(method, path, AccessRole.OPERATOR, Lane.ADMIN, all, operation);
+        return route(method, path, declared.role(), Lane.ADMIN, all, operation);
     }
 
     private HttpRoute route(

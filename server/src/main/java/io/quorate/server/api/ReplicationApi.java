@@ -1,6 +1,5 @@
 package io.quorate.server.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.ArbiterAdmin;
 import io.quorate.failover.detector.Health;
 import io.quorate.server.api.ApiViews.CallerView;
@@ -16,7 +15,8 @@ import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.protocol.AdminReplies;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -60,7 +60,7 @@ final class ReplicationApi {
         NodeId target = request.node() == null
                 ? successor(cluster.freshTopology(), shard)
                 : ApiInput.required("node", request.node(), NodeId::new);
-        cluster.change(call, admin -> admin.transferLeadership(shard, target));
+        cluster.change(call, admin -> admin.typed().transferLeadership(shard, target));
         return ApiJson.ok(new LeadershipView(shard.value(), target.value()));
     }
 
@@ -82,23 +82,26 @@ final class ReplicationApi {
 
     static HttpReply promote(ClusterGateway cluster, HttpCall call) {
         ShardId shard = confirmed(call, "what the primary has acknowledged and not sent will be lost");
-        JsonNode report = cluster.change(call, admin -> {
-            JsonNode leader = admin.leader(shard);
-            if (leader.path("guarded").asBoolean() && leader.path("standby").asBoolean()) {
+        AdminReplies.Switchover report = cluster.change(call, admin -> {
+            ReplicaStatus leader = admin.typed().leader(shard);
+            if (leader.guarded() && leader.isStandby()) {
                 ArbiterAdmin.of(admin).promote(shard); // fences the primary first
             }
-            return admin.promoteStandby(shard);
+            return admin.typed().promoteStandby(shard);
         });
-        long lsn = report.path("lsn").asLong();
-        Long lost = report.has("primary") ? Math.max(0, report.get("primary").asLong() - (lsn - 1)) : null;
-        return ApiJson.ok(new PromotionView(
-                shard.value(), lsn, lost, report.path("diverged").asBoolean()));
+        long lsn = report.lsn();
+        Long lost = report.primary()
+                .map(primary -> Math.max(0, primary - (lsn - 1)))
+                .orElse(null);
+        return ApiJson.ok(
+                new PromotionView(shard.value(), lsn, lost, report.diverged().orElse(false)));
     }
 
     static HttpReply demote(ClusterGateway cluster, HttpCall call) {
         ShardId shard = confirmed(call, "the shard will take no more writes");
-        JsonNode report = cluster.change(call, admin -> admin.demoteShard(shard));
-        return ApiJson.ok(new PositionView(shard.value(), report.path("lsn").asLong()));
+        AdminReplies.Switchover report =
+                cluster.change(call, admin -> admin.typed().demoteShard(shard));
+        return ApiJson.ok(new PositionView(shard.value(), report.lsn()));
     }
 
     private static ShardId confirmed(HttpCall call, String consequence) {
@@ -141,7 +144,7 @@ final class ReplicationApi {
             ClusterGateway cluster, HttpCall call, ShardId shard, Consumer<ClusterAdmin> change) {
         return ApiJson.ok(cluster.change(call, admin -> {
             change.accept(admin);
-            return MembersView.of(shard, ClusterCalls.members(admin.leader(shard)));
+            return MembersView.of(shard, admin.typed().leader(shard).peers());
         }));
     }
 }

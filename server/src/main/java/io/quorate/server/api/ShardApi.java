@@ -1,14 +1,15 @@
 package io.quorate.server.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.server.api.ApiViews.MembersView;
 import io.quorate.server.api.ApiViews.PositionView;
 import io.quorate.server.api.ApiViews.SlotView;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
-import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
+import io.quorate.statemachine.cluster.protocol.AdminReplies;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -16,13 +17,18 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The routes of shards and their replication slots. */
 final class ShardApi {
+    /** The role for the least of the changes to a slot. {@link #changeSlot} demands more for the others. */
+    static final AccessRole LEAST_SLOT_ROLE = LogOps.SlotChange.of(
+                    new ShardId("any"), new SlotCommand(Operation.CONFIRM, "any", new Lsn(1), 0))
+            .role(slot -> false);
+
     private static final int DEFAULT_REPLICAS = 3;
 
     record NewShard(
@@ -65,14 +71,14 @@ final class ShardApi {
         if (request.replicas() < 1) {
             throw HttpProblem.invalid("'replicas' must be at least 1, not " + request.replicas());
         }
-        JsonNode record = cluster.change(
+        ShardInfo record = cluster.change(
                 call,
                 admin -> request.standby()
-                        ? admin.createStandby(shard, request.application(), nodes, request.replicas(), engine)
-                        : admin.createShard(shard, request.application(), nodes, request.replicas(), engine));
-        boolean existed = record.path("state").asText().equals(ShardRecord.State.ACTIVE.name());
+                        ? admin.typed().createStandby(shard, request.application(), nodes, request.replicas(), engine)
+                        : admin.typed().createShard(shard, request.application(), nodes, request.replicas(), engine));
+        boolean existed = record.state() == ShardInfo.State.ACTIVE;
         return ApiJson.reply(
-                existed ? 200 : 201, MembersView.of(shard, ClusterCalls.members(record.path("descriptor"))));
+                existed ? 200 : 201, MembersView.of(shard, record.descriptor().peers()));
     }
 
     static HttpReply remove(ClusterGateway cluster, HttpCall call) {
@@ -89,19 +95,20 @@ final class ShardApi {
     }
 
     static HttpReply listSlots(ClusterGateway cluster, HttpCall call) {
+        return ApiJson.ok(Map.of("slots", slots(cluster, call).toList()));
+    }
+
+    private static Stream<SlotView> slots(ClusterGateway cluster, HttpCall call) {
         ShardId shard = ApiInput.shard(call);
-        List<SlotView> slots = new ArrayList<>();
-        for (JsonNode slot : cluster.read(call, admin -> admin.slots(shard)).path("slots")) {
-            slots.add(new SlotView(
-                    slot.path("name").asText(),
-                    slot.path("condition").asText(),
-                    slot.path("confirmed").asLong(),
-                    slot.path("lagEntries").asLong(),
-                    slot.path("heldBytes").asLong(),
-                    slot.path("maxBytes").asLong(),
-                    slot.path("target").textValue()));
-        }
-        return ApiJson.ok(Map.of("slots", slots));
+        return cluster.read(call, admin -> admin.typed().slots(shard)).stream()
+                .map(slot -> new SlotView(
+                        slot.name(),
+                        slot.condition(),
+                        slot.confirmed(),
+                        slot.lagEntries(),
+                        slot.heldBytes(),
+                        slot.maxBytes(),
+                        slot.target().isEmpty() ? null : slot.target()));
     }
 
     static HttpReply createSlot(ClusterGateway cluster, HttpCall call) {
@@ -121,6 +128,11 @@ final class ShardApi {
         SlotCommand command = request.paused() == null
                 ? command(call, Operation.CONFIRM, request.confirmedLsn())
                 : command(call, request.paused() ? Operation.PAUSE : Operation.RESUME, 0);
+        if (!call.caller().has(LogOps.CHANGE_SLOT.role())) {
+            // A slot that does not exist yet may be a standby's when the change arrives.
+            call.require(LogOps.SlotChange.of(ApiInput.shard(call), command).role(name -> slots(cluster, call)
+                    .noneMatch(slot -> slot.name().equals(name) && slot.target() == null)));
+        }
         return ApiJson.ok(apply(cluster, call, command));
     }
 
@@ -136,7 +148,7 @@ final class ShardApi {
 
     private static PositionView apply(ClusterGateway cluster, HttpCall call, SlotCommand command) {
         ShardId shard = ApiInput.shard(call);
-        JsonNode answer = cluster.change(call, admin -> admin.changeSlot(shard, command));
-        return new PositionView(shard.value(), answer.path("lsn").asLong());
+        AdminReplies.Logged answer = cluster.change(call, admin -> admin.typed().changeSlot(shard, command));
+        return new PositionView(shard.value(), answer.lsn().value());
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import io.quorate.statemachine.access.AccessRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,7 +110,8 @@ final class Dispatcher {
             call.readQuery();
             call.readBody();
         }
-        HttpReply reply = lane == Lane.ADMIN
+        // A writer only confirms slots, and could flood the audit log with that.
+        HttpReply reply = lane == Lane.ADMIN && call.caller().has(AccessRole.OPERATOR)
                 ? audited(request, call)
                 : call.route().action().answer(call);
         boolean compress = lane == Lane.STATUS

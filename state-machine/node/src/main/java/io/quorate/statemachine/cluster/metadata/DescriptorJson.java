@@ -13,7 +13,6 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.CorruptFormatException;
-import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.VersionRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,10 +86,6 @@ public final class DescriptorJson {
     public static Peer readPeer(JsonNode node) {
         return parse(() ->
                 new Peer(PeerId.parse(text(node, "id")), text(node, "address"), Role.valueOf(text(node, "role"))));
-    }
-
-    public static ObjectNode write(LogVersions versions) {
-        return object().put("featureLevel", versions.featureLevel()).put("applyVersion", versions.applyVersion());
     }
 
     public static ObjectNode write(VersionRange range) {

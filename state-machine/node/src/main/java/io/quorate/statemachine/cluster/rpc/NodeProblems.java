@@ -13,8 +13,6 @@ import java.util.Optional;
 
 /** Puts the causes of a node's failures into words, and finds them again in nodes' statuses. Pure. */
 public final class NodeProblems {
-    /** The field of a node's status, and of a replica's, that says why it does not work. */
-    public static final String PROBLEM = "problem";
 
     private static final int MAX_CAUSES = 8;
 
