@@ -34,8 +34,11 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** From this feature level on a shard may have a guard, with which an arbiter fences a primary and holds back its standby. */
     public static final int FAILOVER = 8;
 
+    /** From this feature level on a shard may have timers, fenced appends, and an application that keeps its own state. */
+    public static final int EMBEDDING = 9;
+
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */
-    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, FAILOVER);
+    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, EMBEDDING);
 
     public VersionSupport {
         Objects.requireNonNull(featureLevels, "featureLevels");
