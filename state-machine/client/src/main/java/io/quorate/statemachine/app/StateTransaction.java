@@ -6,11 +6,12 @@ import io.quorate.wal.log.Bytes;
  * What an apply function reads and writes; reads see the writes made before them. A scan does not see the
  * writes of its own visitor. Valid during the call only.
  */
-public interface StateTransaction extends StateView {
+public interface StateTransaction extends StateView, ApplyContext {
     /**
      * The version of the apply function that the log agreed on for this entry: do as that version does, whatever this build
      * could do. One of {@link Application#oldestVersion} to {@link Application#version}.
      */
+    @Override
     int applyVersion();
 
     void put(Bytes key, Bytes value);
