@@ -1,12 +1,13 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.Timers;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A transaction that tells when it is used outside of the call it was given to. */
-final class GuardedTransaction implements StateTransaction {
+final class GuardedTransaction implements StateTransaction, Timers {
     private final StateTransaction transaction;
     private final Consumer<String> onMisuse;
     private final Thread owner = Thread.currentThread();
@@ -53,5 +54,25 @@ final class GuardedTransaction implements StateTransaction {
     @Override
     public void scan(Bytes from, Optional<Bytes> to, Visitor visitor) {
         checked("scan").scan(from, to, visitor);
+    }
+
+    @Override
+    public Timers timers() {
+        return this;
+    }
+
+    @Override
+    public boolean isAvailable() {
+        return checked("timers").timers().isAvailable();
+    }
+
+    @Override
+    public void schedule(Bytes id, long dueMillis, Bytes command) {
+        checked("schedule").timers().schedule(id, dueMillis, command);
+    }
+
+    @Override
+    public boolean cancel(Bytes id) {
+        return checked("cancel").timers().cancel(id);
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Gives LSNs: the next dense number to each record of a committed batch that is not a retry, as a pure function of the committed
@@ -41,6 +43,7 @@ public final class BatchSequencer {
     private final StripedObjects objects;
     private final FollowedLog followed;
     private Set<Lsn> skippedByPrimary = Set.of();
+    private Predicate<Bytes> pendingTimers = timer -> false;
     private long applied;
     /** Invariant: never goes back. */
     private long clusterTimeMillis;
@@ -67,6 +70,11 @@ public final class BatchSequencer {
         this.followed = system.followed();
         this.applied = applied.value();
         this.clusterTimeMillis = clusterTimeMillis;
+    }
+
+    /** Sets the test of whether a {@link LogRecord#timer} has neither fired nor been cancelled. */
+    public void checkTimersWith(Predicate<Bytes> isPending) {
+        pendingTimers = isPending;
     }
 
     public Lsn applied() {
@@ -132,7 +140,25 @@ public final class BatchSequencer {
                     RejectReason.STANDBY, "the shard is a standby, which takes the entries of its primary only");
         }
         Optional<AppendOutcome> known = sessions.admit(record, clusterTimeMillis);
+        if (known.isEmpty() && record.isConditional()) { // A retry keeps its answer after the epoch has ended.
+            known = unmetCondition(record, epoch);
+        }
         return known.isPresent() ? known.get() : applyNew(record, epoch, application, placed);
+    }
+
+    private Optional<AppendOutcome> unmetCondition(LogRecord record, long epoch) {
+        if (record.timer().isPresent()) {
+            return record.timer()
+                    .filter(timer -> timer.longAt(0) > clusterTimeMillis || !pendingTimers.test(timer))
+                    .map(gone ->
+                            new Rejected(RejectReason.INVALID, "the timer is not due, has fired or was cancelled"));
+        }
+        FencingToken present = followed.standing().history().tokenOf(epoch);
+        return record.fence()
+                .filter(token -> !token.equals(present))
+                .map(token -> new Rejected(
+                        RejectReason.STALE_EPOCH,
+                        "the append is only for " + token + ", but the shard is in " + present));
     }
 
     /** Takes those entries of the primary that are new, or none. */

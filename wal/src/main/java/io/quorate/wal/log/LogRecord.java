@@ -2,6 +2,8 @@ package io.quorate.wal.log;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 
 /**
  * What a writer submits: one command with the writer's session and sequence, in its encoded form. The bytes that the client
@@ -13,23 +15,34 @@ import java.util.List;
  *      4    4  CRC32C of bytes 8 to length
  *      8    1  version, 1
  *      9    1  kind ({@link EntryKind})
- *     10    2  flags, 0; a set bit that is not known is refused
+ *     10    2  flags: 0 for none, 1 for a fence, 2 for a timer; other values are refused
  *     12    4  window: sequence - lowWater, unsigned
  *     16    8  writer, 0 for none
  *     24    8  sequence, from 1 with a writer, 0 without
- *     32    .  payload
+ *     32   28  only with a fence: 16 bytes group, u32 timeline, u64 epoch
+ *     32   16  only with a timer: u64 due time, u64 serial number
+ *      .    .  payload
  * </pre>
+ *
+ * <p>Only records of kind {@link EntryKind#USER} have flags, from feature level 9 on.
  *
  * <p>lowWater: the writer has had the answers to all its sequences up to this one, so replicas may forget them.
  */
 public final class LogRecord {
     public static final int HEADER_BYTES = 32;
 
+    /** The bytes that {@link #fencedBy} adds. */
+    public static final int FENCE_BYTES = 28;
+
     /** The largest record that the format allows, in bytes; shards set lower limits. */
     public static final int MAX_BYTES = 64 << 20;
 
     private static final int VERSION = 1;
     private static final int CRC_AT = 4;
+    private static final int FLAGS_AT = 11;
+    private static final int FENCED = 1;
+    private static final int TIMER = 2;
+    private static final int TIMER_BYTES = 16;
 
     private final Bytes encoded;
     private final EntryKind kind;
@@ -86,7 +99,7 @@ public final class LogRecord {
         return new byte[HEADER_BYTES + (int) payloadBytes];
     }
 
-    /** Writes the header before a payload that is already in the array. */
+    /** Completes the header. The flags and all that follows the header are already in the array. */
     private static LogRecord finish(byte[] bytes, EntryKind kind, WriterId writer, long sequence, long lowWater) {
         int length = bytes.length;
         ByteBuffer.wrap(bytes)
@@ -94,7 +107,7 @@ public final class LogRecord {
                 .putInt(0)
                 .put((byte) VERSION)
                 .put((byte) kind.code())
-                .putShort((short) 0)
+                .putShort(bytes[FLAGS_AT])
                 .putInt((int) (sequence - lowWater))
                 .putLong(writer.value())
                 .putLong(sequence);
@@ -125,10 +138,16 @@ public final class LogRecord {
                     "record at byte %d: checksum %08x, computed %08x", offset, bytes.intAt(offset + CRC_AT), crc));
         }
         int versionKindFlags = bytes.intAt(offset + 8);
-        if (versionKindFlags >>> 24 != VERSION || (versionKindFlags & 0xffff) != 0) {
+        int flags = versionKindFlags & 0xffff;
+        boolean isUsers = (versionKindFlags >>> 16 & 0xff) == EntryKind.USER.code();
+        if (versionKindFlags >>> 24 != VERSION || flags > (isUsers ? TIMER : 0)) {
             throw new CorruptFormatException("record at byte " + offset + ": version " + (versionKindFlags >>> 24)
-                    + ", flags " + (versionKindFlags & 0xffff) + "; this build knows version " + VERSION
-                    + " without flags");
+                    + ", flags " + flags + "; this build knows version " + VERSION
+                    + ", with flags up to 2 for an application's command");
+        }
+        if (length < payloadAt(flags)) {
+            throw new CorruptFormatException(
+                    "record at byte " + offset + ": length " + length + " is too short for flags " + flags);
         }
         return decodeNumbers(bytes.slice(offset, length), offset, EntryKind.ofCode(versionKindFlags >>> 16 & 0xff));
     }
@@ -177,7 +196,66 @@ public final class LogRecord {
 
     /** What the writer appended; shares the encoded bytes. */
     public Bytes payload() {
-        return encoded.slice(HEADER_BYTES, encoded.length() - HEADER_BYTES);
+        int at = payloadAt(encoded.at(FLAGS_AT));
+        return encoded.slice(at, encoded.length() - at);
+    }
+
+    private static int payloadAt(int flags) {
+        return switch (flags) {
+            case FENCED -> HEADER_BYTES + FENCE_BYTES;
+            case TIMER -> HEADER_BYTES + TIMER_BYTES;
+            default -> HEADER_BYTES;
+        };
+    }
+
+    /** Returns this command as a record that becomes an entry only if the token's leader logs it, in the token's epoch. */
+    public LogRecord fencedBy(FencingToken token) {
+        ByteBuffer fence = ByteBuffer.allocate(FENCE_BYTES)
+                .putLong(token.group().getMostSignificantBits())
+                .putLong(token.group().getLeastSignificantBits())
+                .putInt(token.timeline())
+                .putLong(token.epoch());
+        return withCondition(FENCED, Bytes.wrap(fence.array()));
+    }
+
+    /** Returns the token of {@link #fencedBy}, if any. */
+    public Optional<FencingToken> fence() {
+        if (encoded.at(FLAGS_AT) != FENCED) {
+            return Optional.empty();
+        }
+        UUID group = new UUID(encoded.longAt(HEADER_BYTES), encoded.longAt(HEADER_BYTES + 8));
+        return Optional.of(
+                new FencingToken(group, encoded.intAt(HEADER_BYTES + 16), encoded.longAt(HEADER_BYTES + 20)));
+    }
+
+    /** Returns this command as the record that fires a timer. Only a shard's leader may append it. */
+    public LogRecord firedBy(Bytes timer) {
+        if (timer.length() != TIMER_BYTES) {
+            throw new IllegalArgumentException("a timer has " + TIMER_BYTES + " bytes, not " + timer.length());
+        }
+        return withCondition(TIMER, timer);
+    }
+
+    /** Returns the due time and serial number of the timer that appended this record; empty if a writer did. */
+    public Optional<Bytes> timer() {
+        return encoded.at(FLAGS_AT) == TIMER ? Optional.of(encoded.slice(HEADER_BYTES, TIMER_BYTES)) : Optional.empty();
+    }
+
+    /** Returns true if it has a {@link #fence} or a {@link #timer}. */
+    public boolean isConditional() {
+        return encoded.at(FLAGS_AT) != 0;
+    }
+
+    private LogRecord withCondition(int flag, Bytes condition) {
+        if (kind != EntryKind.USER) {
+            throw new IllegalArgumentException("a record of kind " + kind + " cannot have a condition");
+        }
+        Bytes payload = payload();
+        byte[] bytes = allocate(condition.length() + payload.length());
+        bytes[FLAGS_AT] = (byte) flag;
+        condition.copyTo(bytes, HEADER_BYTES);
+        payload.copyTo(bytes, payloadAt(flag));
+        return finish(bytes, kind, new WriterId(writer), sequence, lowWater());
     }
 
     /** CRC32C over header and payload, as stored. */

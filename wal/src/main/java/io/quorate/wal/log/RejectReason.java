@@ -36,7 +36,7 @@ public enum RejectReason {
     OTHER_HISTORY(16, false),
     /** More of the shard's log waits for its archive than that allows: appends are refused until it has caught up. */
     ARCHIVE_BEHIND(17, true),
-    /** What was shipped comes from a leader of an earlier epoch than one that the standby knows of. */
+    /** The leadership of a fenced append has ended, or what was shipped is of an earlier epoch than one that the standby knows of. */
     STALE_EPOCH(18, false),
     /** The caller lacks the role that the request needs. */
     PERMISSION_DENIED(19, false);

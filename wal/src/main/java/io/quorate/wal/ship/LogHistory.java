@@ -4,6 +4,7 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.Lsn;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,11 @@ public record LogHistory(List<LogLife> lives) {
     /** Number of the present life, from 1; 0 before the first. Higher is newer where one of two logs follows the other. */
     public int life() {
         return lives.size();
+    }
+
+    /** Returns the token of a leader in the present timeline, which must exist. */
+    public FencingToken tokenOf(long epoch) {
+        return new FencingToken(lives.get(life() - 1).group(), life(), epoch);
     }
 
     /** What it was when the log ended with an entry. */

@@ -92,7 +92,7 @@ class LogRecordTest {
     void refusesUnknownVersionsFlagsAndKindsByName() {
         assertRefused(8, 2, "version 2");
         assertRefused(10, 1, "flags 256");
-        assertRefused(11, 1, "flags 1");
+        assertRefused(11, 3, "flags 3");
         assertRefused(9, EntryKind.values().length, "unknown kind " + EntryKind.values().length);
         assertRefused(9, 0xff, "unknown kind 255");
     }

@@ -29,6 +29,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -192,15 +193,25 @@ public final class KvCommand extends CommandGroup {
             footer = {
                 "  quorate kv put orders k1 v1",
                 "  quorate kv put orders k1 v1 --concern all",
+                "  quorate kv put orders k1 v1 --ttl 30m",
                 "  quorate kv put orders k1 00ff --value-encoding hex"
             })
     static final class Put extends OfWriter {
         @Parameters(index = "2", paramLabel = "VALUE", description = "The value.")
         private String value;
 
+        @Option(
+                names = "--ttl",
+                paramLabel = "DURATION",
+                converter = Converters.Span.class,
+                description = "Deletes the key after this time, unless it is written again. Not for gossip shards.")
+        private Duration ttl;
+
         @Override
         ExitCode run(KvClient client, Output out) {
-            return WriteOptions.print(writer(client).put(key(), encodings().value("VALUE", value)), out);
+            Bytes bytes = encodings().value("VALUE", value);
+            KvClient writer = writer(client);
+            return WriteOptions.print(ttl == null ? writer.put(key(), bytes) : writer.put(key(), bytes, ttl), out);
         }
     }
 

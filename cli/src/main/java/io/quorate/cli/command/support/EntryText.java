@@ -37,7 +37,8 @@ public final class EntryText {
 
     private static String words(KvCommand command) {
         if (command instanceof KvCommand.Put put) {
-            return "put " + readable(put.key()) + " " + readable(put.value());
+            return "put " + readable(put.key()) + " " + readable(put.value())
+                    + put.ttl().map(ttl -> " (ttl " + ttl.toMillis() + "ms)").orElse("");
         }
         if (command instanceof KvCommand.Delete delete) {
             return "delete " + readable(delete.key());

@@ -4,4 +4,9 @@ package io.quorate.statemachine.app;
 public interface ApplyContext {
     /** Returns the version of the apply function that the log agreed on for this entry, as {@link StateTransaction#applyVersion} does. */
     int applyVersion();
+
+    /** Returns the shard's timers. */
+    default Timers timers() {
+        return UnavailableTimers.INSTANCE;
+    }
 }

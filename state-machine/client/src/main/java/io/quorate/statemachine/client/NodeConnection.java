@@ -62,7 +62,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
         this.liveness = new Liveness(loop.config().connectTimeout().toNanos(), now);
         this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
         gathered.add(new ClientRequest.Hello(
-                ClientRequest.Hello.GENERATIONS, loop.binding().cluster()));
+                ClientRequest.Hello.FENCES, loop.binding().cluster()));
     }
 
     void start() {
@@ -72,6 +72,10 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
 
     String address() {
         return address;
+    }
+
+    boolean knowsFences() {
+        return welcome.orElseThrow().protocol() >= ClientRequest.Hello.FENCES;
     }
 
     /** True once the node welcomed us. */

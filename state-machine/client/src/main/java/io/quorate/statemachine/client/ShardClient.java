@@ -5,6 +5,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -38,6 +39,17 @@ public interface ShardClient {
 
     /** The client's timeout where a call is given none. */
     Duration defaultTimeout();
+
+    /**
+     * Returns a handle whose appends take effect only during one period of leadership. Later ones end as {@code Rejected(STALE_EPOCH)}
+     * and change nothing. Concern ONE counts as MAJORITY, and reads are not fenced. The shard needs Raft or Paxos, and feature level 9.
+     *
+     * @param token from {@link io.quorate.statemachine.app.ShardListener#leadershipGained}
+     * @throws UnsupportedOperationException if this handle follows a route, because a token belongs to one shard
+     */
+    default ShardClient fenced(FencingToken token) {
+        throw new UnsupportedOperationException("only a handle from QuorateClient.shard can be fenced");
+    }
 
     /** Appends with the shard's default concern and the client's default timeout. */
     default CompletableFuture<AppendOutcome> append(Bytes command) {

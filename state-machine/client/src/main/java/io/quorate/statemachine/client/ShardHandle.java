@@ -10,6 +10,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -19,10 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** One shard's core and its connections to the world: callers on one side, nodes on the other. */
 final class ShardHandle implements ShardClient {
@@ -68,23 +71,29 @@ final class ShardHandle implements ShardClient {
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
-        return submit(command, Optional.empty(), timeout);
+        return submit(command, Optional.empty(), Optional.empty(), timeout);
     }
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
-        return submit(command, Optional.of(concern), timeout);
+        return submit(command, Optional.of(concern), Optional.empty(), timeout);
     }
 
-    private CompletableFuture<AppendOutcome> submit(Bytes command, Optional<WriteConcern> concern, Duration timeout) {
+    @Override
+    public ShardClient fenced(FencingToken token) {
+        return new FencedShard(this, loop, Objects.requireNonNull(token, "token"));
+    }
+
+    CompletableFuture<AppendOutcome> submit(
+            Bytes command, Optional<WriteConcern> concern, Optional<FencingToken> fence, Duration timeout) {
         long deadlineNanos =
                 System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
-        int bytes = LogRecord.HEADER_BYTES + command.length();
+        PendingAppend append = new PendingAppend(command, concern, fence, deadlineNanos);
+        int bytes = append.length();
         Optional<Rejected> refusal = admit(bytes, LogRecord.MAX_BYTES, deadlineNanos);
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(refusal.get());
         }
-        PendingAppend append = new PendingAppend(command, concern, deadlineNanos);
         Inbox.Added added = appends.add(append);
         if (added == Inbox.Added.CLOSED) {
             loop.admission().giveBack(1, bytes);
@@ -262,17 +271,35 @@ final class ShardHandle implements ShardClient {
         int max = connection.maxRecordBytes();
         List<Append> fit = send.appends();
         if (fit.stream().anyMatch(append -> append.length() > max)) {
-            List<Append> tooLarge =
-                    fit.stream().filter(append -> append.length() > max).toList();
-            fit = fit.stream().filter(append -> append.length() <= max).toList();
-            AppendOutcome rejected = new Rejected(
-                    RejectReason.TOO_LARGE, "node " + send.address() + " takes records of " + max + " bytes at most");
-            loop.later(() -> step(new ShardEvent.AppendsAnswered(
-                    send.address(), tooLarge, Collections.nCopies(tooLarge.size(), rejected), Optional.empty())));
+            fit = reject(
+                    send.address(),
+                    fit,
+                    append -> append.length() > max,
+                    new Rejected(
+                            RejectReason.TOO_LARGE,
+                            "node " + send.address() + " takes records of " + max + " bytes at most"));
+        }
+        if (!connection.knowsFences() && fit.stream().anyMatch(Append::isFenced)) {
+            fit = reject(
+                    send.address(),
+                    fit,
+                    Append::isFenced,
+                    new Rejected(
+                            RejectReason.INVALID,
+                            "node " + send.address()
+                                    + " is too old for fenced appends; upgrade all nodes, and run 'quorate shards upgrade'"));
         }
         if (!fit.isEmpty()) {
             connection.send(this, fit, loop.now());
         }
+    }
+
+    /** Answers the appends that a node could not read, and returns the others. */
+    private List<Append> reject(String address, List<Append> all, Predicate<Append> unreadable, AppendOutcome answer) {
+        List<Append> rejected = all.stream().filter(unreadable).toList();
+        loop.later(() -> step(new ShardEvent.AppendsAnswered(
+                address, rejected, Collections.nCopies(rejected.size(), answer), Optional.empty())));
+        return all.stream().filter(unreadable.negate()).toList();
     }
 
     /** Sends what the connections can take; the rest goes when they can. */

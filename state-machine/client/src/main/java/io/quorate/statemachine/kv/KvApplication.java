@@ -34,17 +34,17 @@ public final class KvApplication implements Application {
     public ApplyResult apply(LogEntry entry, StateTransaction transaction) {
         KvCommand command;
         try {
-            command = KvCommand.decode(entry.payload());
+            command =
+                    KvCommandCodec.decode(entry.payload(), transaction.timers().isAvailable());
         } catch (CorruptFormatException e) {
             return ApplyResult.refusal(e.getMessage());
         }
-        long version = entry.lsn().value();
         if (command instanceof Write write) {
-            write(write, version, transaction);
+            write(write, entry, KvExpiry.expires(write), transaction);
             return ApplyResult.OK;
         }
         if (command instanceof Transaction conditional) {
-            return ApplyResult.of(apply(conditional, version, transaction).encode());
+            return ApplyResult.of(apply(conditional, entry, transaction).encode());
         }
         throw new AssertionError("unhandled: " + command);
     }
@@ -55,7 +55,7 @@ public final class KvApplication implements Application {
         return result.value().isEmpty();
     }
 
-    private static KvResult apply(Transaction command, long version, StateTransaction transaction) {
+    private static KvResult apply(Transaction command, LogEntry entry, StateTransaction transaction) {
         List<KvCondition> conditions = command.conditions();
         for (int i = 0; i < conditions.size(); i++) {
             Optional<KvEntry> actual = read(conditions.get(i).key(), transaction);
@@ -63,15 +63,21 @@ public final class KvApplication implements Application {
                 return new KvResult.Failed(i, actual);
             }
         }
+        boolean timed = false;
         for (Write write : command.writes()) {
-            write(write, version, transaction);
+            // A later put of the same key has the same version, so it must cancel the timer.
+            timed |= KvExpiry.expires(write);
+            write(write, entry, timed, transaction);
         }
         return KvResult.DONE;
     }
 
-    private static void write(Write write, long version, StateTransaction transaction) {
+    private static void write(Write write, LogEntry entry, boolean timed, StateTransaction transaction) {
+        if (timed || write instanceof Delete) {
+            KvExpiry.update(write, entry, transaction.timers());
+        }
         if (write instanceof Put put) {
-            transaction.put(put.key(), KvRow.encode(version, put.value()));
+            transaction.put(put.key(), KvRow.encode(entry.lsn().value(), put.value()));
         } else if (write instanceof Delete delete) {
             transaction.delete(delete.key());
         } else {

@@ -2,6 +2,7 @@ package io.quorate.statemachine.kv;
 
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,8 @@ import java.util.Optional;
  *                  1 value is: u32 length, value   2 version is: u64   3 present   4 absent
  *                writes: u8 kind, u16 key length, key; then by kind
  *                  1 put: u32 length, value        2 delete
+ *                  4 expiring put: u64 milliseconds, u32 length, value
+ * 4 expiring put u16 key length, key, u64 milliseconds, value
  * </pre>
  */
 public sealed interface KvCommand {
@@ -31,11 +34,22 @@ public sealed interface KvCommand {
         Bytes key();
     }
 
-    /** Sets a key, whatever it was before. Answered with {@link KvResult.Done}. */
-    record Put(Bytes key, Bytes value) implements Write {
+    /**
+     * Sets a key, whatever it was before. Answered with {@link KvResult.Done}.
+     *
+     * @param ttl the cluster time after which the key is deleted unless it was written again; from 1 ms to 36,500 days, and rounded up to
+     *     milliseconds. It needs feature level 9
+     */
+    record Put(Bytes key, Bytes value, Optional<Duration> ttl) implements Write {
+        /** Creates a put that does not expire. */
+        public Put(Bytes key, Bytes value) {
+            this(key, value, Optional.empty());
+        }
+
         public Put {
             KvKeys.check(key);
             Objects.requireNonNull(value, "value");
+            ttl = ttl.map(KvExpiry::check);
         }
     }
 
@@ -66,6 +80,11 @@ public sealed interface KvCommand {
 
     static Put put(Bytes key, Bytes value) {
         return new Put(key, value);
+    }
+
+    /** Returns a put with a time to live. */
+    static Put put(Bytes key, Bytes value, Duration ttl) {
+        return new Put(key, value, Optional.of(ttl));
     }
 
     static Delete delete(Bytes key) {
@@ -134,6 +153,12 @@ public sealed interface KvCommand {
         /** Then puts a value; writes take effect in their order. */
         public TransactionBuilder put(Bytes key, Bytes value) {
             writes.add(new Put(key, value));
+            return this;
+        }
+
+        /** Then puts a value with a time to live. */
+        public TransactionBuilder put(Bytes key, Bytes value, Duration ttl) {
+            writes.add(KvCommand.put(key, value, ttl));
             return this;
         }
 

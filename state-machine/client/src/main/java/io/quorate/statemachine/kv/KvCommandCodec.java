@@ -11,7 +11,9 @@ import io.quorate.statemachine.kv.KvCondition.VersionIs;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 
 /** Commands to bytes and back; the format is drawn at {@link KvCommand}. */
 final class KvCommandCodec {
@@ -21,6 +23,7 @@ final class KvCommandCodec {
     private static final int PUT = 1;
     private static final int DELETE = 2;
     private static final int TRANSACTION = 3;
+    private static final int EXPIRING_PUT = 4;
     private static final int VALUE_IS = 1;
     private static final int VERSION_IS = 2;
     private static final int PRESENT = 3;
@@ -35,8 +38,10 @@ final class KvCommandCodec {
 
     static Bytes encode(KvCommand command) {
         if (command instanceof Put put) {
-            int size = 2 + put.key().length() + put.value().length();
-            return begin(PUT, size).bytes16(put.key()).raw(put.value()).toBytes();
+            int size = 2 + put.key().length() + ttlBytes(put) + put.value().length();
+            return ttl(put, begin(kindOf(put), size).bytes16(put.key()))
+                    .raw(put.value())
+                    .toBytes();
         }
         if (command instanceof Delete delete) {
             return begin(DELETE, delete.key().length()).raw(delete.key()).toBytes();
@@ -55,19 +60,31 @@ final class KvCommandCodec {
         for (Write write : transaction.writes()) {
             size = Math.addExact(size, 3 + write.key().length());
             size = write instanceof Put put
-                    ? Math.addExact(size, 4 + put.value().length())
+                    ? Math.addExact(size, 4 + ttlBytes(put) + put.value().length())
                     : size;
         }
         Encoder out = begin(TRANSACTION, size);
         out.u16(transaction.conditions().size()).u16(transaction.writes().size());
         transaction.conditions().forEach(condition -> encode(condition, out));
         for (Write write : transaction.writes()) {
-            out.u8(write instanceof Put ? PUT : DELETE).bytes16(write.key());
+            out.u8(write instanceof Put put ? kindOf(put) : DELETE).bytes16(write.key());
             if (write instanceof Put put) {
-                out.bytes32(put.value());
+                ttl(put, out).bytes32(put.value());
             }
         }
         return out.toBytes();
+    }
+
+    private static int kindOf(Put put) {
+        return put.ttl().isPresent() ? EXPIRING_PUT : PUT;
+    }
+
+    private static int ttlBytes(Put put) {
+        return put.ttl().isPresent() ? Long.BYTES : 0;
+    }
+
+    private static Encoder ttl(Put put, Encoder out) {
+        return put.ttl().isPresent() ? out.u64(put.ttl().get().toMillis()) : out;
     }
 
     private static int detailBytes(KvCondition condition) {
@@ -92,31 +109,47 @@ final class KvCommandCodec {
     }
 
     static KvCommand decode(Bytes bytes) {
+        return decode(bytes, true);
+    }
+
+    /** @param expiry false below feature level 9, where a time to live must be refused in the same words as by earlier builds */
+    static KvCommand decode(Bytes bytes, boolean expiry) {
         return Decoder.decode("key-value command", bytes, in -> {
             int kind = in.version(VERSION).u8();
             return switch (kind) {
                 case PUT -> new Put(in.bytes16(), in.rest());
                 case DELETE -> new Delete(in.rest());
-                case TRANSACTION -> decodeTransaction(in);
+                case TRANSACTION -> decodeTransaction(in, expiry);
+                case EXPIRING_PUT -> decodeExpiring(in, expiry, Decoder::rest);
                 default -> throw in.unknownKind(kind);
             };
         });
     }
 
-    private static Transaction decodeTransaction(Decoder in) {
+    private static Put decodeExpiring(Decoder in, boolean known, Function<Decoder, Bytes> value) {
+        if (!known) {
+            throw in.unknownKind(EXPIRING_PUT);
+        }
+        Bytes key = in.bytes16();
+        Duration ttl = Duration.ofMillis(in.u64());
+        return KvCommand.put(key, value.apply(in), ttl);
+    }
+
+    private static Transaction decodeTransaction(Decoder in, boolean expiry) {
         int conditionCount = in.u16();
         int writeCount = in.u16();
         List<KvCondition> conditions = in.repeat(conditionCount, KvCommandCodec::decodeCondition);
-        List<Write> writes = in.repeat(writeCount, KvCommandCodec::decodeWrite);
+        List<Write> writes = in.repeat(writeCount, next -> decodeWrite(next, expiry));
         in.end();
         return new Transaction(conditions, writes);
     }
 
-    private static Write decodeWrite(Decoder in) {
+    private static Write decodeWrite(Decoder in, boolean expiry) {
         int kind = in.u8();
         return switch (kind) {
             case PUT -> new Put(in.bytes16(), in.bytes32());
             case DELETE -> new Delete(in.bytes16());
+            case EXPIRING_PUT -> decodeExpiring(in, expiry, Decoder::bytes32);
             default -> throw in.unknownKind(kind);
         };
     }

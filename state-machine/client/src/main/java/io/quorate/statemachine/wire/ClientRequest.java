@@ -32,6 +32,9 @@ public sealed interface ClientRequest {
         /** The first version in which a location names a generation. */
         public static final int GENERATIONS = 4;
 
+        /** The first version in which a record may have a fence. */
+        public static final int FENCES = 5;
+
         public Hello {
             if (protocol < 1 || protocol > 0xffff) {
                 throw new IllegalArgumentException("protocol " + protocol + " is not within 1 to 65535");

@@ -33,6 +33,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.membership.MembershipView;
 import io.quorate.wal.slot.EntryOutcomes;
 import io.quorate.wal.slot.SlotCommand;
@@ -334,8 +335,10 @@ public final class ClusterAdmin implements AutoCloseable {
      * @param wait at most 10 seconds
      */
     public LogSlice tail(ShardId shard, Lsn from, Duration wait) {
-        return TailOperations.read(
-                calls.onLeader(LogOps.TAIL, new LogOps.Tail(shard, from, Optional.empty(), wait.toMillis())));
+        return TailOperations.read(calls.onLeader(
+                LogOps.TAIL,
+                new LogOps.Tail(
+                        shard, from, Optional.empty(), wait.toMillis(), VersionSupport.FEATURE_LEVELS.newest())));
     }
 
     /** Which of the committed entries from {@code first} to {@code last}, both included, had no effect. */

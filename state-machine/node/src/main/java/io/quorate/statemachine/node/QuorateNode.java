@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.cluster.controller.ShardReconciler;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -52,6 +53,7 @@ import io.quorate.statemachine.stripe.StripeKeeper;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.membership.MembershipService;
 import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.stripe.chunk.NodeChunks;
@@ -323,6 +325,17 @@ public final class QuorateNode implements AutoCloseable {
     /** Returns the access policy and audit log that all ports of this node share. */
     public AccessControl access() {
         return access;
+    }
+
+    /**
+     * Registers a listener for this node's replica of a shard. The shard need not exist yet, and the listener stays when the replica is
+     * replaced. If this node leads already, the listener hears that first.
+     *
+     * @return removes the listener, as closing the node does. It waits up to two seconds for the listener's last calls
+     * @throws IllegalArgumentException if this node has a gossip shard of that name
+     */
+    public Closeable listen(ShardId shard, ShardListener listener) {
+        return modules.attach(new ListenerModule(config.node(), shard, listener))::run;
     }
 
     /** Who this node is. */

@@ -23,7 +23,10 @@ final class KvTranslation {
 
     /** @throws IllegalArgumentException if the command is malformed or needs a total order */
     static LogRecord record(LogRecord record) {
-        if (record.kind() != EntryKind.USER || record.writer() != 0 || !isKv(record.payload())) {
+        if (record.kind() != EntryKind.USER
+                || record.writer() != 0
+                || record.isConditional()
+                || !isKv(record.payload())) {
             return record;
         }
         try {
@@ -36,6 +39,10 @@ final class KvTranslation {
 
     private static MergeCommand command(KvCommand command) {
         if (command instanceof KvCommand.Put put) {
+            if (put.ttl().isPresent()) {
+                throw new IllegalArgumentException(
+                        "a time to live needs timers, which a gossip shard does not have; use a Raft or Paxos shard");
+            }
             return new MergeCommand.Put(put.key(), put.value());
         }
         if (command instanceof KvCommand.Delete delete) {

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /** Gives the requests of one stream to the shards; every request is answered exactly once. Called by one thread at a time. */
 final class RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
-    private static final int PROTOCOL = Hello.GENERATIONS;
+    private static final int PROTOCOL = Hello.FENCES;
 
     private final ServedShards served;
     private final ResultRoom results;

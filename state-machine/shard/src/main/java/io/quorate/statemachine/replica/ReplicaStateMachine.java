@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 
 /**
  * Applies committed batches to a store through the user's function. Many batches may be gathered before one {@link #commit}
@@ -60,6 +61,8 @@ public final class ReplicaStateMachine {
     private Position position;
     private Lsn lastSkipped;
     private StoredOutcomes entryOutcomes;
+    private StoredTimers timers;
+    private BiConsumer<LogEntry, ApplyResult> results = (entry, result) -> {};
     private Optional<StoredChain> chain = Optional.empty();
 
     /** Continues from the position of the store, for a log that begins with {@link LogVersions#FIRST}. */
@@ -100,6 +103,8 @@ public final class ReplicaStateMachine {
         // while a state is being copied its rows may be there in part
         sessions = system.followed().isCopying() ? new WriterSessions(limits) : StoredSessions.load(store, limits);
         sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
+        timers = new StoredTimers(store, system);
+        sequencer.checkTimersWith(timers::isPending);
         begin();
     }
 
@@ -111,6 +116,17 @@ public final class ReplicaStateMachine {
                 BatchTransaction.exclusive(store.view(Keyspace.USER), batch, Keyspace.USER, () -> system.versions()
                         .current()
                         .applyVersion());
+        timers.begin(batch);
+        transaction.useTimers(timers);
+    }
+
+    /** Reports each of the application's entries before the store has it. After a failure, an entry may be reported again. */
+    public void reportTo(BiConsumer<LogEntry, ApplyResult> observer) {
+        results = observer;
+    }
+
+    public StoredTimers.Summary timers() {
+        return timers.summary();
     }
 
     /** Keeps checksums of the log in the state. Must be called before the first batch, and only if the indices are an engine's. */
@@ -223,7 +239,7 @@ public final class ReplicaStateMachine {
     }
 
     private List<AppendOutcome> apply(Gathered next) {
-        List<AppendOutcome> outcomes = sequencer.apply(next.entries(), next.term(), this::applyEntry, this::placed);
+        List<AppendOutcome> outcomes = sequencer.apply(next.entries(), next.term(), this::applyAndReport, this::placed);
         position = new Position(sequencer.applied(), next.term(), next.index(), sequencer.clusterTimeMillis());
         gathered.add(next);
         chain.ifPresent(kept -> kept.add(next.term(), next.index(), next.entries()));
@@ -274,6 +290,13 @@ public final class ReplicaStateMachine {
         }
     }
 
+    private ApplyResult applyAndReport(LogEntry entry) {
+        timers.consume(entry);
+        ApplyResult result = applyEntry(entry);
+        results.accept(entry, result);
+        return result;
+    }
+
     private ApplyResult applyEntry(LogEntry entry) {
         if (sequencer.isSkippedByPrimary(entry.lsn()) || verdicts.isSkipped(entry)) {
             StoredSkips.add(entry, batch);
@@ -284,7 +307,7 @@ public final class ReplicaStateMachine {
         transaction.savepoint();
         ApplyResult result;
         try {
-            result = application.apply(entry, transaction);
+            result = timers.apply(application, entry, transaction);
             if (result.refused() || !application.tookEffect(result)) {
                 entryOutcomes.hadNoEffect(entry.lsn());
             }
@@ -325,6 +348,7 @@ public final class ReplicaStateMachine {
             return;
         }
         StoredSessions.drain(sessions, batch);
+        timers.drain(batch);
         StoredSystem.drain(system, batch);
         entryOutcomes.drain(position.lsn(), system.slots().need(), batch);
         chain.ifPresent(kept -> kept.drain(position.index(), batch));

@@ -44,6 +44,7 @@ public final class StoreEntryApplier implements EntryApplier {
     private final LsnGate gate;
     private final WriterSessions sessions;
     private final SystemState system;
+    private final StoredTimers timers;
     private final BatchSequencer sequencer;
     private Position position;
     private Throwable failure;
@@ -66,6 +67,7 @@ public final class StoreEntryApplier implements EntryApplier {
         this.gate = openGate(store);
         this.sessions = StoredSessions.load(store, limits);
         this.system = StoredSystem.load(store, application, LogBeginning.of(first));
+        this.timers = new StoredTimers(store, system);
         this.sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
     }
 
@@ -109,12 +111,15 @@ public final class StoreEntryApplier implements EntryApplier {
                 BatchTransaction.exclusive(store.view(Keyspace.USER), batch, Keyspace.USER, () -> system.versions()
                         .current()
                         .applyVersion());
+        timers.begin(batch);
+        transaction.useTimers(timers);
         List<ApplyResult> results = new ArrayList<>(fresh.size());
         for (LogEntry entry : fresh) {
             results.add(sequencer.replay(entry, user -> applyUser(user, transaction)));
             gate.enter(entry);
         }
         StoredSessions.drain(sessions, batch);
+        timers.drain(batch);
         StoredSystem.drain(system, batch);
         batch.put(Keyspace.SYSTEM, CHECKSUMS_KEY, gate.encodeLatest(STORED_CHECKSUMS));
         Position reached =
@@ -125,10 +130,11 @@ public final class StoreEntryApplier implements EntryApplier {
     }
 
     private ApplyResult applyUser(LogEntry entry, BatchTransaction transaction) {
+        timers.consume(entry);
         transaction.savepoint();
         ApplyResult result;
         try {
-            result = application.apply(entry, transaction);
+            result = timers.apply(application, entry, transaction);
         } catch (RuntimeException | Error e) { // of the application
             throw new ApplyFailedException(application.name(), entry, e);
         }

@@ -2,6 +2,7 @@ package io.quorate.statemachine.store;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.app.Timers;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class BatchTransaction implements StateTransaction {
     private final Keyspace keyspace;
     private final IntSupplier applyVersion;
     private final List<Undo> undo = new ArrayList<>();
+    private Timers timers = StateTransaction.super.timers();
 
     /** Ranges in which the batch has a change for every key of the base. Only an exclusive transaction can keep them between scans. */
     private Optional<KeyGaps> changedRanges = Optional.empty();
@@ -46,6 +48,16 @@ public final class BatchTransaction implements StateTransaction {
         BatchTransaction transaction = new BatchTransaction(base, batch, keyspace, applyVersion);
         transaction.changedRanges = Optional.of(new KeyGaps());
         return transaction;
+    }
+
+    /** Sets what {@link #timers} returns. Their changes are not part of a {@link #rollback}. */
+    public void useTimers(Timers ofShard) {
+        timers = ofShard;
+    }
+
+    @Override
+    public Timers timers() {
+        return timers;
     }
 
     /** Keeps what was written so far: a later {@link #rollback} goes back to here. */

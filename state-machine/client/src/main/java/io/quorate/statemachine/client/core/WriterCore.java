@@ -189,6 +189,12 @@ final class WriterCore {
             }
             case QUEUE_FULL, ARCHIVE_BEHIND, SESSION_FULL, TOO_MANY_SESSIONS -> pause.begin(now);
             case SESSION_EXPIRED -> backlog.expired(append.session());
+            case STALE_EPOCH -> {
+                // The session knows no earlier attempt, and no later one can pass the fence.
+                if (!append.isDone()) {
+                    end(append, rejected);
+                }
+            }
             case DEADLINE -> {
                 // The node's clock for it ran out; ours decides.
             }

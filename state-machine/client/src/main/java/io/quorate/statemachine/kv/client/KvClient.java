@@ -103,6 +103,21 @@ public final class KvClient {
         return written(appendAndWait(KvCommand.put(key, value), concern));
     }
 
+    /** As {@link #put(Bytes, Bytes, Duration)}; the future fails with what that throws. */
+    public CompletableFuture<KvWritten> putAsync(Bytes key, Bytes value, Duration ttl) {
+        return append(KvCommand.put(key, value, ttl), decidable()).thenApply(this::written);
+    }
+
+    /**
+     * Puts a value that is deleted after a time, unless the key is written again. Concern ONE counts as MAJORITY here.
+     *
+     * @param ttl in cluster time; from 1 ms to 36,500 days
+     * @throws KvWriteException also on a gossip shard, and below feature level 9
+     */
+    public KvWritten put(Bytes key, Bytes value, Duration ttl) {
+        return written(appendAndWait(KvCommand.put(key, value, ttl), decidable()));
+    }
+
     /** As {@link #delete}; the future fails with what that throws. */
     public CompletableFuture<KvWritten> deleteAsync(Bytes key) {
         return append(KvCommand.delete(key), concern).thenApply(this::written);

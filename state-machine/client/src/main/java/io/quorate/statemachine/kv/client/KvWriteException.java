@@ -28,7 +28,12 @@ public final class KvWriteException extends RuntimeException {
             return indeterminate.message() + "; it may have been applied or may still be";
         }
         if (outcome instanceof Committed refused) {
-            return "refused: " + refused.result().value().utf8();
+            String reason = refused.result().value().utf8();
+            // Replicas cannot say more, because their answer must equal that of earlier builds.
+            return "refused: " + reason
+                    + (reason.matches("key-value command.* kind 4\\b.*")
+                            ? "; a time to live needs feature level 9, so upgrade all nodes and run 'quorate shards upgrade'"
+                            : "");
         }
         throw new AssertionError("no failure: " + outcome);
     }

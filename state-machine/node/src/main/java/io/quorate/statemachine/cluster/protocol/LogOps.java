@@ -73,8 +73,13 @@ public final class LogOps {
 
     public record Answer(Lsn lsn, Bytes answer) {}
 
-    public record Tail(ShardId shard, Lsn from, Optional<Integer> maxEntries, long waitMillis)
-            implements ShardRequest {}
+    /** @param featureLevel the newest that the reader knows; readers below level 9 leave it out */
+    public record Tail(
+            ShardId shard,
+            Lsn from,
+            Optional<Integer> maxEntries,
+            long waitMillis,
+            @IfSet int featureLevel) implements ShardRequest {}
 
     public record Slice(Lsn next, List<Entry> entries) {}
 

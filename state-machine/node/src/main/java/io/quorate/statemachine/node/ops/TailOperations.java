@@ -10,6 +10,7 @@ import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 
@@ -38,6 +39,8 @@ public final class TailOperations {
         } catch (IllegalArgumentException e) {
             throw new AdminException("INVALID", e.getMessage(), e);
         }
+        boolean understood = request.featureLevel() >= VersionSupport.EMBEDDING
+                || shard.status().versions().featureLevel() < VersionSupport.EMBEDDING;
         return new LogOps.Slice(
                 slice.next(),
                 slice.entries().stream()
@@ -45,7 +48,10 @@ public final class TailOperations {
                                 it.lsn(),
                                 it.epoch(),
                                 it.timestampMillis(),
-                                it.record().encoded()))
+                                understood
+                                        ? it.record().encoded()
+                                        : OlderReaders.readable(it.record(), shard)
+                                                .encoded()))
                         .toList());
     }
 

@@ -62,6 +62,7 @@ public final class AppliedState {
     private final SharedUse use = new SharedUse();
 
     private final StatePins pins = new StatePins();
+    private final ReplicaFeed feed = new ReplicaFeed();
     private volatile ChainListener chainListener = ChainListener.NONE;
 
     private volatile long clusterTimeMillis;
@@ -135,6 +136,10 @@ public final class AppliedState {
         }
     }
 
+    public ReplicaFeed feed() {
+        return feed;
+    }
+
     public StatePins pins() {
         return pins;
     }
@@ -175,6 +180,8 @@ public final class AppliedState {
             replica = new ReplicaStateMachine(
                     store, application, SessionLimits.FEATURE_LEVEL_1, beginning, verdicts, journal);
             replica.keepChain();
+            replica.reportTo(feed::record);
+            feed.jumpedTo(replica.position().lsn());
             pins.opened(store);
             position = replica.position();
             journal.opened(position.lsn(), replica.slotNeed());
@@ -242,6 +249,7 @@ public final class AppliedState {
         clusterTimeMillis = replica.position().clusterTimeMillis();
         if (isCopy) {
             lsnIndex = new LsnIndex(replica.position());
+            feed.jumpedTo(replica.position().lsn());
         } else {
             lsnIndex.applied(before, replica.position(), outcomes, followed, batchBytes);
         }
@@ -310,6 +318,7 @@ public final class AppliedState {
         reader.copying(facts.standing().copying());
         appliedLsn.advance(replica.position().lsn().value());
         appliedIndex.advance(replica.position().index());
+        feed.publish(replica.position().lsn(), next);
     }
 
     /**

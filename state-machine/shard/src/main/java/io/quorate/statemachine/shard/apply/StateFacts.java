@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.FollowedLog.Standing;
@@ -23,6 +24,7 @@ import java.util.Optional;
  * @param standing whether the log follows another one
  * @param openSessions number of writer sessions
  * @param followed the last entry that came from a primary
+ * @param timers the pending timers
  */
 public record StateFacts(
         LogVersions versions,
@@ -31,7 +33,8 @@ public record StateFacts(
         Listing objects,
         Standing standing,
         int openSessions,
-        Followed followed) {
+        Followed followed,
+        StoredTimers.Summary timers) {
     /** An entry whose checksum is stored with the state, and so is known when the log no longer has it; 0 if it is not known. */
     public record Followed(Lsn lsn, int checksum) {
         static Followed of(ReplicaStateMachine replica) {
@@ -51,7 +54,8 @@ public record StateFacts(
                 replica.objects(),
                 replica.standing(),
                 replica.openSessions(),
-                Followed.of(replica));
+                Followed.of(replica),
+                replica.timers());
     }
 
     /** While nothing is open yet. */
@@ -64,6 +68,7 @@ public record StateFacts(
                 Listing.EMPTY,
                 standing,
                 0,
-                new Followed(Lsn.ZERO, 0));
+                new Followed(Lsn.ZERO, 0),
+                StoredTimers.Summary.NONE);
     }
 }

@@ -6,19 +6,23 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredOutcomes;
 import io.quorate.statemachine.replica.StoredSkips;
+import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedState;
 import io.quorate.wal.slot.EntryOutcomes;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -118,6 +122,16 @@ public final class StateReader {
             return first.compareTo(lastSkipped) > 0
                     ? Set.of()
                     : StoredSkips.between(open.view(Keyspace.SYSTEM), first, last);
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** As {@link StoredTimers#due}. */
+    public List<LogRecord> dueTimers(long nowMillis, SliceLimits limits) {
+        StateStore open = enter();
+        try {
+            return StoredTimers.due(open.view(Keyspace.SYSTEM), nowMillis, limits);
         } finally {
             use.exit();
         }

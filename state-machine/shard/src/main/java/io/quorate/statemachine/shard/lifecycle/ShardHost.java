@@ -9,6 +9,7 @@ import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.apply.ReplicaFeed;
 import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -35,10 +36,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -74,6 +78,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final SoleProcess alone;
     private final NodeAuthority authority;
     private final ReplicaComparisons comparisons;
+    private final Map<ShardId, List<ReplicaFeed.Sink>> listeners = new ConcurrentHashMap<>();
     private volatile Optional<PortEngine> port = Optional.empty();
     private volatile boolean stopping;
 
@@ -146,6 +151,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         lives.served().watchProgress();
     }
 
+    /** Returns the mutable list of a shard's listeners, which outlives its replicas. */
+    public List<ReplicaFeed.Sink> listenersOf(ShardId shard) {
+        return listeners.computeIfAbsent(shard, absent -> new CopyOnWriteArrayList<>());
+    }
+
     public ReplicaComparisons comparisons() {
         return comparisons;
     }
@@ -158,6 +168,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         UUID id = file.descriptor().groupId();
         ServedReplicas.Served served = new ReplicaAssembly(settings, directory, nodeContext())
                 .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
+        served.driver().state().feed().connect(listenersOf(file.descriptor().shard()));
         comparisons.attach(served.shard(), served.driver(), served.shard().group());
         return served;
     }
@@ -174,6 +185,12 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         CheckpointSchedule schedule =
                 new CheckpointSchedule(settings.checkpointInterval(), settings.checkpointBytes(), System.nanoTime());
         MultiMasterReplica replica = new MultiMasterReplica(shard, group, store, nodeContext(), schedule);
+        if (!listenersOf(shard.shard()).isEmpty()) {
+            log.error(
+                    "[{}/{}] listeners hear nothing of a gossip shard; they need Raft or Paxos",
+                    settings.self(),
+                    shard.shard());
+        }
         comparisons.attach(replica, store.pins());
         lives.served().attach(replica);
         return store;

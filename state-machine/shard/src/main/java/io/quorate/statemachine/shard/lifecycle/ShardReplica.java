@@ -27,6 +27,7 @@ import io.quorate.statemachine.shard.standby.LogShipping;
 import io.quorate.statemachine.shard.standby.ReplicaFencing;
 import io.quorate.statemachine.shard.write.ShardAppends;
 import io.quorate.statemachine.shard.write.SystemAppends;
+import io.quorate.statemachine.shard.write.TimerFiring;
 import io.quorate.statemachine.shard.write.VersionAgreement;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.topology.Peer;
@@ -37,6 +38,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;
@@ -49,6 +51,7 @@ import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.StripeCommand;
 import io.quorate.wal.stripe.StripedObjects.Listing;
@@ -78,6 +81,10 @@ final class ShardReplica implements HostedShard, GroupEvents {
     private final LogShipping shipping;
     private final StandstillWatch standstill;
     private final ServingGate gate;
+    private final TimerFiring timers;
+
+    /** The last epoch in which this replica became ready to lead. */
+    private volatile long readyEpoch = -1;
 
     ShardReplica(ReplicaDriver driver, ConsensusGroup group, CommittedLog committed, NodeContext shared) {
         this.state = driver.state();
@@ -118,6 +125,23 @@ final class ShardReplica implements HostedShard, GroupEvents {
         this.standstill = new StandstillWatch(context, this::parked, this::healed);
         this.agreement = new VersionAgreement(context);
         this.gate = shared.gates().apply(this);
+        this.timers = new TimerFiring(context, appends, this::leadership);
+        metrics.gauge("timers", () -> state.facts().timers().pending());
+    }
+
+    /** Returns a token while this replica is a primary's leader that may take writes. */
+    private Optional<FencingToken> leadership() {
+        long epoch = readyEpoch;
+        Standing standing = state.facts().standing();
+        boolean leads = group.status() == ConsensusGroup.Status.LEADER && group.epoch() == epoch;
+        boolean isPrimary =
+                !standing.standby() && !state.isWitness() && !appends.lease().isFenced();
+        return leads
+                        && isPrimary
+                        && health.problem().isEmpty()
+                        && gate.refusal().isEmpty()
+                ? Optional.of(standing.history().tokenOf(epoch))
+                : Optional.empty();
     }
 
     ConsensusGroup group() {
@@ -265,6 +289,10 @@ final class ShardReplica implements HostedShard, GroupEvents {
     void tick(long nowNanos) {
         appends.expire(nowNanos);
         reads.expire(nowNanos);
+        timers.tick(nowNanos);
+        if (state.feed().hasSinks()) {
+            state.feed().leads(leadership());
+        }
     }
 
     /** Called about once a second, by one thread. */
@@ -285,6 +313,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     @Override
     public void leaderReady() {
         appends.leaderReady();
+        readyEpoch = group.epoch();
     }
 
     /** What cannot be applied or logged here may well be elsewhere: this replica neither leads nor campaigns until it is healed. */
@@ -338,7 +367,8 @@ final class ShardReplica implements HostedShard, GroupEvents {
                 .or(() -> shared.disk().isFull() ? Optional.of(shared.disk().message()) : Optional.empty())
                 .or(state.facts().standing()::problem)
                 .or(group::followerProblem)
-                .or(health::warning);
+                .or(health::warning)
+                .or(timers::problem);
     }
 
     private Optional<String> miscast(List<Peer> peers) {
@@ -357,6 +387,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     /** Stops taking appends and queries, and interrupts those that are being answered; the group is closed by its host. */
     @Override
     public void close() {
+        state.feed().close();
         appends.close();
         reads.close();
         health.close();

@@ -151,6 +151,10 @@ public final class MultiMasterReplica implements HostedShard {
             return Optional.of(
                     new Rejected(RejectReason.UNAVAILABLE, "shard " + descriptor.shard() + " is closing on this node"));
         }
+        if (record.isConditional()) {
+            return Optional.of(
+                    new Rejected(RejectReason.INVALID, lacks("fenced appends", "use a Raft or Paxos shard")));
+        }
         if (record.kind() != EntryKind.USER || record.writer() != 0) {
             return Optional.of(new Rejected(RejectReason.INVALID, lacks("writer sessions", "use a newer client")));
         }

@@ -33,6 +33,11 @@ public final class ClusterClock {
         return baseMillis + (nanoTime.getAsLong() - baseNanos) / 1_000_000;
     }
 
+    /** Continues from the last committed time, as at the start of a term. */
+    synchronized void restart() {
+        term = -1;
+    }
+
     /** Wall time less cluster time; that grows until the first batch of a term. */
     public synchronized long behindMillis(long currentTerm) {
         return wallMillis.getAsLong() - (currentTerm == term ? now(term) : committedMillis.getAsLong());

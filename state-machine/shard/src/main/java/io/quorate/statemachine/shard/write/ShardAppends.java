@@ -16,6 +16,7 @@ import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,6 +81,39 @@ public final class ShardAppends {
 
     /** As {@link io.quorate.statemachine.host.HostedShard#appendAll}. */
     public void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
+        if (records.stream().noneMatch(LogRecord::isConditional)) {
+            appendChecked(records, concern, timeout, listener);
+            return;
+        }
+        List<LogRecord> allowed = new ArrayList<>(records.size());
+        int[] positions = new int[records.size()];
+        for (int i = 0; i < records.size(); i++) {
+            Optional<Rejected> refusal = unsupportedCondition(records.get(i));
+            if (refusal.isPresent()) {
+                listener.completed(i, refusal.get());
+            } else {
+                positions[allowed.size()] = i;
+                allowed.add(records.get(i));
+            }
+        }
+        appendChecked(allowed, concern, timeout, (at, outcome) -> listener.completed(positions[at], outcome));
+    }
+
+    /** A replica of an earlier build would halt at a condition, so none may reach a log below feature level 9. */
+    private Optional<Rejected> unsupportedCondition(LogRecord record) {
+        if (record.timer().isPresent()) {
+            return Optional.of(new Rejected(RejectReason.INVALID, "only the leader fires timers"));
+        }
+        // A new shard has a leader shortly before its level is raised, so the client must try again.
+        boolean isNew = shard.state().facts().versions().featureLevel() == 1;
+        return record.fence()
+                .flatMap(token ->
+                        new SystemAppends(shard.state(), this).objection(VersionSupport.EMBEDDING, "fenced appends"))
+                .map(why -> isNew ? new Rejected(RejectReason.UNAVAILABLE, why.message()) : why);
+    }
+
+    /** Appends records whose conditions this log may hold. */
+    void appendChecked(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
         long deadline = System.nanoTime() + timeout.toNanos();
         List<PendingAppend> appends = new ArrayList<>(records.size());
         boolean internal = false;
@@ -207,7 +241,23 @@ public final class ShardAppends {
         if (epoch == 0 && shard.isClosed()) {
             throw new GroupClosedException(shard.descriptor().groupId().toString());
         }
+        if (mustFollowPrimaryTime(records)) {
+            clock.restart();
+        }
         return new EntryBatch(shard.descriptor().cluster(), shard.descriptor().generation(), clock.now(epoch), records);
+    }
+
+    /**
+     * A standby's clock may be far ahead of its primary's cluster time, and would fire timers early after a promotion. The first timer may
+     * be among the entries that are applied just before the promotion.
+     */
+    private boolean mustFollowPrimaryTime(List<LogRecord> records) {
+        if (!shard.state().facts().standing().standby()) {
+            return false;
+        }
+        boolean followsEntries = records.size() > 1 || batcher.inFlight() > 0;
+        return shard.state().facts().timers().pending() > 0
+                || followsEntries && records.stream().anyMatch(record -> record.kind() == EntryKind.PROMOTE);
     }
 
     private CompletableFuture<RaftBatcher.SubmitResult> submit(PendingBatch batch) {
@@ -220,7 +270,8 @@ public final class ShardAppends {
     /** Where a standby is awaited, concern ONE is answered as any other: it is sent only what is committed. */
     private void awaitOwnDisk(PendingBatch batch, long epoch, long index) {
         List<PendingAppend> ones = batch.appends().stream()
-                .filter(append -> append.concern() instanceof WriteConcern.One)
+                .filter(append -> append.concern() instanceof WriteConcern.One
+                        && !append.record().isConditional())
                 .toList();
         if (!ones.isEmpty() && !standbys.isAnyAwaited()) {
             concerns.awaitOwnDisk(epoch, index, ones, () -> group.epoch() == epoch);

@@ -1,0 +1,27 @@
+package io.quorate.statemachine.app;
+
+import io.quorate.wal.log.Bytes;
+
+/**
+ * The timers of a shard, which are part of its replicated state. When one is due, the leader appends its command, and {@code apply} gets
+ * that like any other entry, exactly once. A refusal undoes what its entry did with timers. Valid only during the call of {@code apply}.
+ */
+public interface Timers {
+    /** The most bytes that a timer's id and command may have together. */
+    int MAX_BYTES = 200 << 10;
+
+    /** Returns false while the shard is below feature level 9. An entry that calls {@link #schedule} is then refused. */
+    boolean isAvailable();
+
+    /**
+     * Schedules a command, and replaces the timer that has the same id.
+     *
+     * @param dueMillis in cluster time, so add the delay to {@link io.quorate.wal.log.LogEntry#timestampMillis}. The timer may fire later,
+     *     but never earlier
+     * @throws IllegalArgumentException if the id and the command exceed {@link #MAX_BYTES}
+     */
+    void schedule(Bytes id, long dueMillis, Bytes command);
+
+    /** Cancels a timer, even if it is due already. Returns false if no timer with this id is pending. */
+    boolean cancel(Bytes id);
+}

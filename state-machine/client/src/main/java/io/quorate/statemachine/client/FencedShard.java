@@ -1,0 +1,64 @@
+package io.quorate.statemachine.client;
+
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.FencingToken;
+import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.WriteConcern;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A view of a handle that adds a token to each append, in the same writer session. */
+record FencedShard(ShardHandle shard, ClientLoop loop, FencingToken token) implements ShardClient {
+    @Override
+    public ShardId id() {
+        return shard.id();
+    }
+
+    @Override
+    public Duration defaultTimeout() {
+        return shard.defaultTimeout();
+    }
+
+    @Override
+    public ShardClient fenced(FencingToken other) {
+        return shard.fenced(other);
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
+        return shard.submit(command, Optional.of(concern), Optional.of(token), timeout);
+    }
+
+    @Override
+    public AppendOutcome appendAndWait(Bytes command) {
+        loop.mayWait();
+        return ShardClient.super.appendAndWait(command);
+    }
+
+    @Override
+    public AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
+        loop.mayWait();
+        return ShardClient.super.appendAndWait(command, concern, timeout);
+    }
+
+    @Override
+    public CompletableFuture<QueryResult> query(
+            Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
+        return shard.query(query, consistency, preference, timeout);
+    }
+
+    @Override
+    public QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
+        return shard.queryAndWait(query, preference, timeout);
+    }
+
+    @Override
+    public QueryResult queryAndWait(
+            Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
+        return shard.queryAndWait(query, consistency, preference, timeout);
+    }
+}

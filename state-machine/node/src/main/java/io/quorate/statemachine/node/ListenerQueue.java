@@ -1,0 +1,130 @@
+package io.quorate.statemachine.node;
+
+import io.quorate.statemachine.app.ShardListener;
+import io.quorate.statemachine.shard.apply.ReplicaFeed;
+import io.quorate.wal.log.FencingToken;
+import io.quorate.wal.log.Lsn;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+
+/**
+ * What one listener has yet to hear. Its size is bounded: too many entries become a gap, and only the newest leadership is kept. A loss
+ * of leadership overtakes the waiting entries, and a gain follows those that were applied before it. Thread-safe.
+ */
+final class ListenerQueue implements ReplicaFeed.Sink {
+    private static final long MAX_BYTES = 16 << 20;
+    private static final int ENTRY_OVERHEAD_BYTES = 200;
+
+    private final ShardListener listener;
+    private final Queue<ReplicaFeed.Applied> entries = new ArrayDeque<>();
+    private long bytes;
+    private Optional<ReplicaFeed> source = Optional.empty();
+
+    /** Invariant: each entry up to this LSN was delivered, waits, or is covered by a gap. */
+    private long position;
+
+    /** It precedes all waiting entries. */
+    private Optional<Lsn> gap = Optional.empty();
+
+    private Optional<FencingToken> held = Optional.empty();
+    private long heldSince;
+    private Optional<FencingToken> announced = Optional.empty();
+    private boolean closed;
+
+    ListenerQueue(ShardListener listener) {
+        this.listener = listener;
+    }
+
+    @Override
+    public synchronized void applied(ReplicaFeed from, long after, List<ReplicaFeed.Applied> applied, long upTo) {
+        if (closed || !(listener instanceof ShardListener.OfEntries)) {
+            return;
+        }
+        if (after > position || source.orElse(from) != from) {
+            resumeAfter(after);
+        }
+        source = Optional.of(from);
+        for (ReplicaFeed.Applied next : applied) {
+            long lsn = next.entry().lsn().value();
+            if (lsn > position && lsn <= upTo) {
+                if (bytes + sizeOf(next) > MAX_BYTES && !entries.isEmpty()) {
+                    resumeAfter(position);
+                }
+                entries.add(next);
+                bytes += sizeOf(next);
+                position = lsn;
+            }
+        }
+        position = Math.max(position, upTo);
+        if (gap.isPresent() || !entries.isEmpty()) {
+            notifyAll();
+        }
+    }
+
+    private void resumeAfter(long lsn) {
+        entries.clear();
+        bytes = 0;
+        position = lsn;
+        gap = Optional.of(new Lsn(lsn));
+    }
+
+    private static long sizeOf(ReplicaFeed.Applied applied) {
+        return (long) ENTRY_OVERHEAD_BYTES
+                + applied.entry().record().length()
+                + applied.result().value().length();
+    }
+
+    @Override
+    public synchronized void leads(Optional<FencingToken> token) {
+        if (!closed && !token.equals(held)) {
+            held = token;
+            heldSince = position;
+            notifyAll();
+        }
+    }
+
+    /** Drops all that waits, except for the loss of an announced leadership. */
+    synchronized void close() {
+        closed = true;
+        held = Optional.empty();
+        gap = Optional.empty();
+        entries.clear();
+        notifyAll();
+    }
+
+    /** Waits for the next call of the listener; empty after the last one. */
+    synchronized Optional<Runnable> take() throws InterruptedException {
+        Optional<Runnable> call = poll();
+        while (call.isEmpty() && !closed) {
+            wait();
+            call = poll();
+        }
+        return call;
+    }
+
+    synchronized Optional<Runnable> poll() {
+        if (announced.isPresent() && !announced.equals(held)) {
+            FencingToken lost = announced.get();
+            announced = Optional.empty();
+            return Optional.of(() -> listener.leadershipLost(lost));
+        }
+        if (gap.isPresent()) {
+            Lsn after = gap.get();
+            gap = Optional.empty();
+            return Optional.of(() -> ((ShardListener.OfEntries) listener).gap(after));
+        }
+        if (!announced.equals(held)
+                && (entries.isEmpty() || entries.peek().entry().lsn().value() > heldSince)) {
+            announced = held;
+            return held.map(gained -> () -> listener.leadershipGained(gained));
+        }
+        if (entries.isEmpty()) {
+            return Optional.empty();
+        }
+        ReplicaFeed.Applied next = entries.remove();
+        bytes -= sizeOf(next);
+        return Optional.of(() -> ((ShardListener.OfEntries) listener).applied(next.entry(), next.result()));
+    }
+}

@@ -1,0 +1,47 @@
+package io.quorate.statemachine.node.ops;
+
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.WriterId;
+
+/**
+ * Translates entries for subscribers and mirrors that do not know feature level 9. They would stop at a record with a condition, and
+ * silently leave out a put with a time to live. They need neither: the condition held, and the expiry is an entry of its own.
+ */
+final class OlderReaders {
+    private OlderReaders() {}
+
+    static LogRecord readable(LogRecord record, HostedShard shard) {
+        Bytes payload = shard.descriptor().application().equals(KvApplication.NAME)
+                ? withoutTtl(record.payload())
+                : record.payload();
+        return LogRecord.of(
+                record.kind(), new WriterId(record.writer()), record.sequence(), record.lowWater(), payload);
+    }
+
+    private static Bytes withoutTtl(Bytes payload) {
+        KvCommand command;
+        try {
+            command = KvCommand.decode(payload);
+        } catch (CorruptFormatException refusedByTheApplication) {
+            return payload;
+        }
+        if (command instanceof KvCommand.Transaction transaction) {
+            return new KvCommand.Transaction(
+                            transaction.conditions(),
+                            transaction.writes().stream()
+                                    .map(OlderReaders::plain)
+                                    .toList())
+                    .encode();
+        }
+        return plain((KvCommand.Write) command).encode();
+    }
+
+    private static KvCommand.Write plain(KvCommand.Write write) {
+        return write instanceof KvCommand.Put put ? KvCommand.put(put.key(), put.value()) : write;
+    }
+}

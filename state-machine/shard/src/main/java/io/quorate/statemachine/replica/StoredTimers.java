@@ -1,0 +1,209 @@
+package io.quorate.statemachine.replica;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.app.Timers;
+import io.quorate.statemachine.store.BatchTransaction;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.apply.AgreedVersions;
+import io.quorate.wal.apply.SystemState;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.log.VersionSupport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A shard's timers as rows of {@link Keyspace#SYSTEM}, so that every copy of the state has them and they take no heap:
+ *
+ * <pre>
+ * key                                      value, big-endian
+ * "timers1"                                u64 pending timers, u64 last serial number
+ * "timers1/d", u64 due time, u64 serial    u32 length, id, command
+ * "timers1/i", id                          u64 due time, u64 serial
+ * </pre>
+ *
+ * <p>The digit is the format's version. Serial numbers never repeat, so a late record cannot fire a timer that replaced its own. An instance
+ * is owned by the thread that applies.
+ */
+public final class StoredTimers implements Timers {
+    private static final Bytes COUNTS = Bytes.utf8("timers1");
+    private static final Bytes BY_TIME = Bytes.utf8("timers1/d");
+    private static final Bytes BY_ID = Bytes.utf8("timers1/i");
+
+    /** The number of pending timers, and the due time of the first. */
+    public record Summary(long pending, long nextDueMillis) {
+        public static final Summary NONE = new Summary(0, Long.MAX_VALUE);
+    }
+
+    /** Ends a call of {@code apply} that needs a higher feature level. */
+    private static final class LevelTooLowException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        LevelTooLowException() {
+            super("timers need feature level 9; raise it with 'quorate shards upgrade'");
+        }
+    }
+
+    private final StateStore store;
+    private final AgreedVersions versions;
+    private BatchTransaction rows;
+    private long pending;
+    private long serial;
+    private boolean changed;
+
+    /** Invariant: no timer is due earlier. It is exact after {@link #begin}. */
+    private long nextDueMillis;
+
+    private boolean firstWasRemoved = true;
+
+    StoredTimers(StateStore store, SystemState system) {
+        this.store = store;
+        this.versions = system.versions();
+        if (!system.followed().isCopying()) {
+            store.view(Keyspace.SYSTEM).get(COUNTS).ifPresent(counts -> {
+                pending = counts.longAt(0);
+                serial = counts.longAt(Long.BYTES);
+            });
+        }
+    }
+
+    /** Returns the records that fire the first timers that are due, in order. */
+    public static List<LogRecord> due(StateView system, long nowMillis, SliceLimits limits) {
+        List<LogRecord> records = new ArrayList<>();
+        long[] bytes = {0};
+        system.scan(BY_TIME, Optional.of(key(BY_TIME, pair(nowMillis + 1, 0))), (key, row) -> {
+            Decoder in = new Decoder("timer", row);
+            in.bytes32();
+            records.add(LogRecord.sessionless(EntryKind.USER, in.rest())
+                    .firedBy(key.slice(BY_TIME.length(), 2 * Long.BYTES)));
+            bytes[0] += row.length();
+            return records.size() < limits.maxEntries() && bytes[0] < limits.maxBytes();
+        });
+        return records;
+    }
+
+    private static Bytes key(Bytes prefix, Bytes rest) {
+        return new Encoder(prefix.length() + rest.length())
+                .raw(prefix)
+                .raw(rest)
+                .toBytes();
+    }
+
+    private static Bytes pair(long first, long second) {
+        return new Encoder(2 * Long.BYTES).u64(first).u64(second).toBytes();
+    }
+
+    /** Starts a batch. The store must hold the previous one. */
+    void begin(StateBatch batch) {
+        StateView stored = store.view(Keyspace.SYSTEM);
+        rows = new BatchTransaction(stored, batch, Keyspace.SYSTEM);
+        if (pending == 0) {
+            nextDueMillis = Long.MAX_VALUE;
+        } else if (firstWasRemoved) {
+            stored.scan(key(BY_TIME, pair(nextDueMillis, 0)), Optional.of(BY_ID), (key, row) -> {
+                nextDueMillis = key.longAt(BY_TIME.length());
+                return false;
+            });
+        }
+        firstWasRemoved = false;
+    }
+
+    void drain(StateBatch batch) {
+        if (changed && serial > 0) {
+            batch.put(Keyspace.SYSTEM, COUNTS, pair(pending, serial));
+        }
+        changed = false;
+    }
+
+    Summary summary() {
+        return pending == 0 ? Summary.NONE : new Summary(pending, nextDueMillis);
+    }
+
+    boolean isPending(Bytes timer) {
+        return rows.get(key(BY_TIME, timer)).isPresent();
+    }
+
+    /** Removes the timer that an entry fires, if any. It stays removed if the entry is refused or skipped. */
+    void consume(LogEntry entry) {
+        if (entry.record().isConditional()) {
+            entry.record()
+                    .timer()
+                    .flatMap(timer -> rows.get(key(BY_TIME, timer)))
+                    .ifPresent(row -> cancel(new Decoder("timer", row).bytes32()));
+        }
+    }
+
+    /** Calls the application, and undoes its changes of timers if it refuses the entry. */
+    ApplyResult apply(Application application, LogEntry entry, StateTransaction transaction) {
+        long pendingBefore = pending;
+        long serialBefore = serial;
+        rows.savepoint();
+        ApplyResult result;
+        try {
+            result = application.apply(entry, transaction);
+        } catch (LevelTooLowException e) {
+            result = ApplyResult.refusal(e.getMessage());
+        }
+        if (result.refused()) {
+            rows.rollback();
+            firstWasRemoved |= serial != serialBefore;
+            pending = pendingBefore;
+            serial = serialBefore;
+        }
+        return result;
+    }
+
+    @Override
+    public boolean isAvailable() {
+        return versions.current().featureLevel() >= VersionSupport.EMBEDDING;
+    }
+
+    @Override
+    public void schedule(Bytes id, long dueMillis, Bytes command) {
+        if (!isAvailable()) {
+            throw new LevelTooLowException();
+        }
+        long bytes = (long) id.length() + command.length();
+        if (bytes > MAX_BYTES) {
+            throw new IllegalArgumentException(
+                    "a timer's id and command have " + bytes + " bytes, and the limit is " + MAX_BYTES);
+        }
+        cancel(id);
+        long due = Math.max(0, dueMillis);
+        Bytes timer = pair(due, ++serial);
+        rows.put(key(BY_ID, id), timer);
+        rows.put(
+                key(BY_TIME, timer),
+                new Encoder(Integer.BYTES + (int) bytes)
+                        .bytes32(id)
+                        .raw(command)
+                        .toBytes());
+        nextDueMillis = Math.min(nextDueMillis, due);
+        pending++;
+        changed = true;
+    }
+
+    @Override
+    public boolean cancel(Bytes id) {
+        Optional<Bytes> timer = pending == 0 ? Optional.empty() : rows.get(key(BY_ID, id));
+        if (timer.isPresent()) {
+            rows.delete(key(BY_ID, id));
+            rows.delete(key(BY_TIME, timer.get()));
+            firstWasRemoved |= timer.get().longAt(0) <= nextDueMillis;
+            pending--;
+            changed = true;
+        }
+        return timer.isPresent();
+    }
+}
