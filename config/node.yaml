@@ -14,6 +14,11 @@ listen: 127.0.0.1:7001
 # Where to look for the other nodes of the cluster. Needed only when they all change their addresses at once.
 # seeds: [127.0.0.1:7001, 127.0.0.1:7002, 127.0.0.1:7003]
 
+# Forms the cluster without 'quorate init', once all these peers run with the same lists. It has no effect afterwards.
+# bootstrap:
+#   peers: [127.0.0.1:7001, 127.0.0.1:7002, 127.0.0.1:7003]
+#   shards: [{name: orders, application: kv, consensus: raft}]
+
 # Everything this node keeps. No default; one node, one directory. An empty one is formatted at the first start.
 dataDirectory: ../data/n1
 

@@ -106,7 +106,7 @@ public final class QuorateServer implements AutoCloseable {
         failover.ifPresent(started -> new HealthMetrics(metrics, started).register());
         failover.ifPresent(started -> PlannerMetrics.register(metrics, started::activity));
         NodeModules.attach(opened, api);
-        health.watch(opened.identity().peer(), opened::host, opened::problem);
+        health.watch(opened.identity().peer(), () -> opened.host().filter(host -> opened.isFormed()), opened::problem);
         log.info("[{}] started, incarnation {}", name, opened.identity().incarnation());
     }
 

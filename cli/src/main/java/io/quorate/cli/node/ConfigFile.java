@@ -12,6 +12,7 @@ import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.server.tls.TlsException;
 import io.quorate.server.tls.TlsMaterial;
+import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
@@ -74,6 +75,9 @@ public final class ConfigFile {
                 orUrl(root, open ? text -> DaemonConfig.requireMutual(bindable(text)) : address));
         Optional<ListenAddress> advertise = advertise(root, listen);
         List<String> seeds = root.list("seeds", orUrl(root, ConfigFile::seed).andThen(ListenAddress::toString));
+        Optional<BootstrapPlan> bootstrap = root.section("bootstrap")
+                .flatMap(section -> BootstrapSection.read(
+                        section, orUrl(root, ConfigFile::seed).andThen(ListenAddress::toString)));
         Optional<Path> data =
                 root.required("dataDirectory", "where this node keeps everything; there is no default", this::path);
         Optional<ListenAddress> http = root.optional(
@@ -137,7 +141,8 @@ public final class ConfigFile {
                 drain,
                 sendDelay,
                 membership,
-                seeds));
+                seeds,
+                bootstrap));
     }
 
     private static MembershipPreset membership(String text) {

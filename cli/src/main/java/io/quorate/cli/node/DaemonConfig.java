@@ -3,6 +3,7 @@ package io.quorate.cli.node;
 import io.quorate.archive.s3.S3Access;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
+import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
@@ -41,6 +42,7 @@ import java.util.Optional;
  * @param sendDelay as {@link io.quorate.statemachine.raft.RatisSettings#sendDelay}
  * @param membership timings of the membership protocol
  * @param seeds where it looks for the nodes of its cluster, besides their last known addresses
+ * @param bootstrap the initial peers and shards, if the cluster forms itself
  */
 public record DaemonConfig(
         NodeId node,
@@ -66,7 +68,8 @@ public record DaemonConfig(
         Duration drain,
         Duration sendDelay,
         MembershipPreset membership,
-        List<String> seeds) {
+        List<String> seeds,
+        Optional<BootstrapPlan> bootstrap) {
     static final long DEFAULT_MEMORY = 224L << 20;
     static final long LEAST_MEMORY = 32L << 20;
     static final long MOST_MEMORY = 1L << 40;

@@ -87,6 +87,11 @@ public final class NodeDaemon implements AutoCloseable {
                 .shipping(shipping(config))
                 .membership(config.membership())
                 .seeds(config.seeds());
+        config.bootstrap().ifPresent(plan -> {
+            node.bootstrap(plan.peers());
+            plan.shards()
+                    .forEach(shard -> node.initialShard(shard.name().value(), shard.application(), shard.engine()));
+        });
         config.tls().ifPresent(node::tls);
         config.accessFile().ifPresent(file -> node.access(AccessFile.read(file, config.tls())));
         return node;

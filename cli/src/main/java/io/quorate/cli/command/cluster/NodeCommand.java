@@ -18,6 +18,8 @@ import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigProblem;
 import io.quorate.cli.yaml.YamlFile;
 import io.quorate.server.net.PortInUseException;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -37,7 +39,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Runs a node in the foreground. On SIGTERM or Ctrl-C, it transfers its leaderships and stops.",
             "",
-            "A new node formats its data directory and waits until 'quorate init' or 'quorate peers add' makes it part of a cluster."
+            "A new node formats its data directory and waits until its 'bootstrap' section, 'quorate init' or 'quorate peers add' makes it part of a cluster."
         },
         footer = {"  quorate node --config config/node.yaml", "  quorate node --config config/node.yaml --check"})
 public final class NodeCommand implements Callable<Integer> {
@@ -101,6 +103,15 @@ public final class NodeCommand implements Callable<Integer> {
         ObjectNode result = describe(config);
         try (ApplicationJars jars = ApplicationJars.load(config.applications(), ApplicationCatalog.builtIn())) {
             jars.catalog().names().forEach(result.putArray("applications")::add);
+            if (config.bootstrap().isPresent()) {
+                BootstrapPlan plan = config.bootstrap().get();
+                result.set("bootstrap", AdminJson.write(plan));
+                try {
+                    plan.requireApplications(jars.catalog().names());
+                } catch (IllegalArgumentException e) {
+                    problems.add(problem("bootstrap", e.getMessage()));
+                }
+            }
         } catch (ApplicationJarException e) {
             problems.add(problem("applications", e.getMessage()));
         }

@@ -5,10 +5,13 @@ import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.net.TokenHeader;
 import io.quorate.statemachine.tls.FileKeyManager;
 import io.quorate.statemachine.tls.FileTrustManager;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -28,8 +31,10 @@ final class Channels {
     private final EventLoop loop;
     private final Optional<SslContext> tls;
     private final Optional<AccessToken> token;
+    private final Function<String, List<ClientInterceptor>> interceptors;
 
-    Channels(ClientConfig config, EventLoop loop) {
+    Channels(ClientConfig config, EventLoop loop, Function<String, List<ClientInterceptor>> interceptors) {
+        this.interceptors = interceptors;
         this.loop = loop;
         this.token = config.token();
         this.tls = config.tls().map(Channels::context);
@@ -62,6 +67,7 @@ final class Channels {
                 .eventLoopGroup(loop)
                 .channelType(NettyUtils.getSocketChannelClass(loop.parent()))
                 .directExecutor()
+                .intercept(interceptors.apply(address))
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .disableRetry();

@@ -54,12 +54,12 @@ final class ClientLoop {
     private volatile Map<String, Long> roundTripNanos = Map.of();
 
     /** @param loop shared with other clients, or this one's own */
-    ClientLoop(ClientConfig config, EventLoop loop) {
+    ClientLoop(ClientConfig config, EventLoop loop, CallRouting routing) {
         this.config = config;
         this.binding = new ClientBinding(config);
         this.admission = new Admission(config.maxOutstanding(), config.maxOutstandingBytes());
         this.loop = loop;
-        this.channels = new Channels(config, loop);
+        this.channels = new Channels(config, loop, address -> routing.interceptors(address, this::execute));
         this.ticking = loop.scheduleWithFixedDelay(
                 () -> turn(() -> List.copyOf(connections.values()).forEach(c -> c.tick(now))),
                 TICK_MILLIS,

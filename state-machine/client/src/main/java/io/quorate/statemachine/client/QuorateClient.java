@@ -2,6 +2,7 @@ package io.quorate.statemachine.client;
 
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentMap;
  */
 public final class QuorateClient implements AutoCloseable {
     private static final long GOODBYE_NANOS = 500_000_000;
+    private static final CallRouting NETWORK = (address, loop) -> List.of();
 
     private final ClientLoop loop;
     private final ClientThreads threads;
@@ -27,8 +29,8 @@ public final class QuorateClient implements AutoCloseable {
     private final ConcurrentMap<ShardId, ShardHandle> shards = new ConcurrentHashMap<>();
     private boolean closed;
 
-    private QuorateClient(ClientConfig config, ClientThreads threads, boolean alone) {
-        this.loop = new ClientLoop(Objects.requireNonNull(config, "config"), threads.next());
+    private QuorateClient(ClientConfig config, ClientThreads threads, boolean alone, CallRouting routing) {
+        this.loop = new ClientLoop(Objects.requireNonNull(config, "config"), threads.next(), routing);
         this.threads = threads;
         this.alone = alone;
     }
@@ -40,9 +42,13 @@ public final class QuorateClient implements AutoCloseable {
 
     /** Makes a client. It connects when it is used first. */
     public static QuorateClient create(ClientConfig config) {
+        return routed(config, NETWORK);
+    }
+
+    static QuorateClient routed(ClientConfig config, CallRouting routing) {
         ClientThreads threads = ClientThreads.of(1);
         try {
-            return new QuorateClient(config, threads, true);
+            return new QuorateClient(config, threads, true, routing);
         } catch (RuntimeException refused) {
             threads.close();
             throw refused;
@@ -55,7 +61,7 @@ public final class QuorateClient implements AutoCloseable {
      * @throws IllegalStateException if the threads are closed
      */
     public static QuorateClient create(ClientConfig config, ClientThreads threads) {
-        return threads.add(() -> new QuorateClient(config, threads, false));
+        return threads.add(() -> new QuorateClient(config, threads, false, NETWORK));
     }
 
     /** The handle of a shard, always the same one. Whether the shard exists shows when it is used. */

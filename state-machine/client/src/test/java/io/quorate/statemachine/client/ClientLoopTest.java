@@ -3,6 +3,7 @@ package io.quorate.statemachine.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.channel.DefaultEventLoop;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Test;
 
 class ClientLoopTest {
     private final EventLoop thread = new DefaultEventLoop();
-    private final ClientLoop loop = new ClientLoop(ClientConfig.of("127.0.0.1:1"), thread);
+    private final ClientLoop loop =
+            new ClientLoop(ClientConfig.of("127.0.0.1:1"), thread, (address, executor) -> List.of());
 
     @AfterEach
     void stop() {

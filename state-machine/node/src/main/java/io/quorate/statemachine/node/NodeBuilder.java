@@ -3,6 +3,7 @@ package io.quorate.statemachine.node;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
@@ -11,17 +12,21 @@ import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.membership.MembershipPreset;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
  * Configures and starts a {@link QuorateNode}. The defaults suit a few shards on a local network. Each setter throws {@link
@@ -46,6 +51,9 @@ public final class NodeBuilder {
     private long diskReserveBytes = NodeConfig.DEFAULT_DISK_RESERVE_BYTES;
     private ShippingConfig shipping = ShippingConfig.NONE;
     private MembershipPreset membership = MembershipPreset.LAN;
+    private List<String> initialPeers = List.of();
+    private final List<BootstrapPlan.InitialShard> initialShards = new ArrayList<>();
+    private Optional<ServerInterceptor> interceptor = Optional.empty();
 
     NodeBuilder(NodeId node, String address, Path dataDirectory) {
         NodeAddress.checkAdvertised(address);
@@ -91,6 +99,40 @@ public final class NodeBuilder {
         addresses.forEach(NodeAddress::parse);
         this.seeds = List.copyOf(addresses);
         return this;
+    }
+
+    /**
+     * Lets the cluster form itself once all these nodes run with the same peers and {@linkplain #initialShard shards}, in any order. A
+     * node forms no cluster if an initial peer or one of its {@link #seeds} knows of one, or does not answer. Once the cluster is formed,
+     * the lists have no effect.
+     *
+     * @param peers the {@code host:port} of each initial node; all become voters
+     */
+    public NodeBuilder bootstrap(List<String> peers) {
+        this.initialPeers = new BootstrapPlan(peers, List.of()).peers();
+        return this;
+    }
+
+    /** Adds a Raft shard that the {@link #bootstrap} creates on all initial peers. */
+    public NodeBuilder initialShard(String name, String application) {
+        return initialShard(name, application, Consensus.RAFT);
+    }
+
+    /** Adds an initial shard with the given engine. */
+    public NodeBuilder initialShard(String name, String application, Consensus engine) {
+        initialShards.add(new BootstrapPlan.InitialShard(new ShardId(name), application, engine));
+        return this;
+    }
+
+    void intercept(ServerInterceptor calls) {
+        this.interceptor = Optional.of(calls);
+    }
+
+    private NodeExtras extras() {
+        if (initialPeers.isEmpty() && initialShards.isEmpty()) {
+            return new NodeExtras(Optional.empty(), interceptor);
+        }
+        return new NodeExtras(Optional.of(new BootstrapPlan(initialPeers, initialShards)), interceptor);
     }
 
     /** Sizes RocksDB's caches and write buffers; the default is {@link RocksDbMemory#lan}. It has no effect with {@link #stores}. */
@@ -183,8 +225,9 @@ public final class NodeBuilder {
     }
 
     /**
-     * Starts the node. A new node then waits for {@link ClusterAdmin} to make it part of a cluster.
+     * Starts the node. A new node then waits for its {@link #bootstrap}, or for {@link ClusterAdmin} to make it part of a cluster.
      *
+     * @throws IllegalArgumentException if there are initial shards but no peers, or a shard is listed twice or lacks its application
      * @throws io.quorate.statemachine.identity.DataDirectoryException if the data directory is another node's, in use, damaged or newer
      * @throws IOException if a shard's directory is damaged or the port is taken
      */
@@ -202,7 +245,7 @@ public final class NodeBuilder {
     }
 
     private QuorateNode start(StateStoreFactory engine, Closeable owned) throws IOException {
-        return QuorateNode.start(config(engine), owned);
+        return QuorateNode.start(config(engine), extras(), owned);
     }
 
     NodeConfig config(StateStoreFactory engine) {

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.NodeModule;
 import java.util.Set;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /** Attaches modules to a node. It is separate from {@link QuorateNode}, whose methods are stable. API: internal. */
 public final class NodeModules {
@@ -25,5 +26,10 @@ public final class NodeModules {
     /** Returns the connections of an admin, over which a module's client calls the module's operations. */
     public static ClusterCalls calls(ClusterAdmin admin) {
         return admin.calls();
+    }
+
+    /** Puts an interceptor before all services of the nodes that a builder starts. */
+    public static void intercept(NodeBuilder node, ServerInterceptor interceptor) {
+        node.intercept(interceptor);
     }
 }

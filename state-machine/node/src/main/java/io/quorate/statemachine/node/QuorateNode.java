@@ -3,10 +3,14 @@ package io.quorate.statemachine.node;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.ShardListener;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.bootstrap.ClusterBootstrap;
 import io.quorate.statemachine.cluster.controller.ShardReconciler;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
@@ -62,6 +66,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -106,6 +111,9 @@ public final class QuorateNode implements AutoCloseable {
     private final StandbyShippers shippers;
     private final Optional<StandbyTakeover> takeover;
     private final ScheduledExecutorService background;
+    private final NodeExtras extras;
+    private final Optional<ClusterBootstrap> bootstrap;
+    private final EmbeddedClient client;
     /** Serves operators until the node is part of a cluster, and once it was dismissed. Guarded by this. */
     private Server waiting;
 
@@ -170,6 +178,11 @@ public final class QuorateNode implements AutoCloseable {
         }
 
         @Override
+        public Optional<NodeOps.Bootstrap> bootstrap() {
+            return bootstrap.map(ClusterBootstrap::state);
+        }
+
+        @Override
         public void join(ClusterId cluster) {
             QuorateNode.this.join(cluster);
         }
@@ -193,10 +206,10 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     QuorateNode(NodeConfig config, HostOpening opening) throws IOException {
-        this(config, opening, () -> {});
+        this(config, opening, NodeExtras.NONE, () -> {});
     }
 
-    private QuorateNode(NodeConfig config, HostOpening opening, Closeable own) throws IOException {
+    private QuorateNode(NodeConfig config, HostOpening opening, NodeExtras extras, Closeable own) throws IOException {
         RatisCompatibility.checkForNode();
         this.config = config;
         this.own = own;
@@ -206,6 +219,10 @@ public final class QuorateNode implements AutoCloseable {
         this.access = new AccessControl(config.node(), config.access());
         this.members = new MembershipWatch(config.address(), config.membership());
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
+        this.extras = extras;
+        this.bootstrap =
+                extras.bootstrap().map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), config.tls()));
+        this.client = new EmbeddedClient(this, config, bootstrap);
         this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
         this.chunkNodes = new GrpcChunkNodes(
                 () -> identity().cluster().orElseThrow(),
@@ -282,8 +299,8 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     /** Starts a node that closes {@code owned} after everything else. */
-    static QuorateNode start(NodeConfig config, Closeable owned) throws IOException {
-        return new QuorateNode(config, opening(config), owned);
+    static QuorateNode start(NodeConfig config, NodeExtras extras, Closeable owned) throws IOException {
+        return new QuorateNode(config, opening(config), extras, owned);
     }
 
     private static HostOpening opening(NodeConfig config) {
@@ -291,6 +308,9 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private synchronized void open() throws IOException {
+        if (bootstrap.isPresent()) {
+            bootstrap.get().load(config.applications().names());
+        }
         if (directory.isRemoved()) {
             dismissal = Optional.of(NodeRecord.textOfRemoved(identity().peer()));
             log.error("[{}] {}", config.node(), dismissal.get());
@@ -316,6 +336,7 @@ public final class QuorateNode implements AutoCloseable {
         repeat("the audit log's summary", access::flushAudit, 1000);
         repeat("the report of set-aside replicas", this::reportSalvage, RECONCILE_MILLIS);
         keeper.start();
+        bootstrap.ifPresent(ClusterBootstrap::start);
     }
 
     private void repeat(String name, Runnable work, long periodMillis) {
@@ -336,6 +357,48 @@ public final class QuorateNode implements AutoCloseable {
      */
     public Closeable listen(ShardId shard, ShardListener listener) {
         return modules.attach(new ListenerModule(config.node(), shard, listener))::run;
+    }
+
+    /**
+     * Returns a client of this node's cluster, which is closed with the node. It reaches this node without the network, and the others
+     * with this node's certificate and role. During a {@linkplain NodeBuilder#bootstrap bootstrap}, requests wait up to their timeouts.
+     *
+     * @throws IllegalStateException if the node is closed
+     */
+    public QuorateClient client() {
+        return client.get();
+    }
+
+    /** Returns whether this node serves as part of a cluster, and the initial shards, if any, have been created. */
+    public boolean isFormed() {
+        return host != null
+                && !closed
+                && bootstrap.filter(ClusterBootstrap::isPending).isEmpty();
+    }
+
+    /**
+     * Waits until {@link #isFormed}. A node that has lost its disk gets there only when it is replaced, and must keep running for that.
+     *
+     * @throws AdminException {@code NOT_INITIALIZED} after the timeout, with what the node is waiting for
+     */
+    public void awaitFormed(Duration timeout) {
+        Attempts.settled(
+                System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout),
+                "the cluster to form",
+                this::isFormed,
+                formed -> formed || closed);
+        if (!isFormed()) {
+            throw new AdminException("NOT_INITIALIZED", whyNotFormed());
+        }
+    }
+
+    String whyNotFormed() {
+        return "node " + config.node() + " is not serving: "
+                + (closed
+                        ? "it is closed"
+                        : problem()
+                                .or(() -> bootstrap.map(ClusterBootstrap::progress))
+                                .orElse("it waits for 'quorate init' or 'quorate peers add'"));
     }
 
     /** Who this node is. */
@@ -361,13 +424,15 @@ public final class QuorateNode implements AutoCloseable {
         return dismissal;
     }
 
-    /** Why this node serves no shard although it has joined a cluster: its {@link #dismissal}, or a failure that it keeps retrying. */
+    /** Why this node is out of service: its {@link #dismissal}, or a failure of its start or bootstrap that it keeps retrying. */
     public Optional<String> problem() {
         return dismissal.or(this::failure);
     }
 
     private Optional<String> failure() {
-        return startFailure.or(() -> host().flatMap(served -> served.shards().lossNotice()));
+        return startFailure
+                .or(() -> host().flatMap(served -> served.shards().lossNotice()))
+                .or(() -> bootstrap.flatMap(ClusterBootstrap::problem));
     }
 
     private void serve(ClusterId cluster) throws IOException {
@@ -398,12 +463,14 @@ public final class QuorateNode implements AutoCloseable {
         ServedNode self = new ServedNode(cluster, identity().peer());
         ClientService clients =
                 new ClientService(self, shards, new InformedLocator(shards.shards()), StreamLimits.DEFAULT);
+        client.attach(clients);
         QuorateServices services =
                 new QuorateServices(clients, standbysOf(shards), new ChunkService(self, chunks), operations);
         return (server, types) -> guard(services.customize(server, types));
     }
 
     private NettyServerBuilder guard(NettyServerBuilder server) {
+        extras.interceptor().ifPresent(server::intercept);
         return access.isEnforced()
                 ? AccessGate.install(
                         GrpcWiring.makeCertificateOptional(server, config.tls().orElseThrow()), access)
@@ -543,7 +610,9 @@ public final class QuorateNode implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        bootstrap.ifPresent(ClusterBootstrap::close);
         modules.stop();
+        client.close();
         members.close();
         background.shutdownNow();
         takeover.ifPresent(StandbyTakeover::close);

@@ -2,7 +2,9 @@ package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.statemachine.wire.WireMessage;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 
 /** Serves clients: one stream each, for appends and queries to the shards of this node. */
@@ -20,8 +22,12 @@ public final class ClientService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(QuorateMethods.CLIENT_SERVICE)
-                .addMethod(QuorateMethods.STREAM, (call, headers) -> new ClientStream(call, served))
+                .addMethod(QuorateMethods.STREAM, (call, headers) -> open(call))
                 .build();
+    }
+
+    ServerCall.Listener<WireMessage> open(ServerCall<WireMessage, WireMessage> call) {
+        return new ClientStream(call, served);
     }
 
     /** Bytes of requests that shards work on now. */

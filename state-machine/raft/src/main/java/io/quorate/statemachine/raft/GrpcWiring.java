@@ -126,10 +126,16 @@ public final class GrpcWiring {
 
     /** The same for a caller that may have a token. */
     public static ManagedChannel connect(String address, Optional<TlsFiles> tls, Optional<AccessToken> token) {
+        return connect(address, tls, token, List.of());
+    }
+
+    static ManagedChannel connect(
+            String address, Optional<TlsFiles> tls, Optional<AccessToken> token, List<ClientInterceptor> interceptors) {
         NettyChannelBuilder builder = NodeAddress.parse(address)
                 .channel()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .flowControlWindow(FLOW_CONTROL_BYTES)
+                .intercept(interceptors)
                 .intercept(DETACHED);
         TokenHeader.attach(builder, token, tls.isPresent());
         if (tls.isEmpty()) {

@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.statemachine.net.SenderHeader;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.apply.KeptLog;
 import io.quorate.statemachine.shard.apply.SkipMark;
@@ -102,7 +103,11 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 raft.sendDelay(),
                 Duration.ofMillis(raft.tickMillis()),
                 () -> new KeptLog(raft.keptEntries(), raft.keptBytes()),
-                address -> GrpcWiring.connect(address, config.tls()),
+                address -> GrpcWiring.connect(
+                        address,
+                        config.tls(),
+                        Optional.empty(),
+                        List.of(SenderHeader.of(config.self().node()))),
                 exchange);
     }
 

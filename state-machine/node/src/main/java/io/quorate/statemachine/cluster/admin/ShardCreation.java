@@ -54,9 +54,11 @@ public final class ShardCreation {
         ReplicaStatus leader = calls.eventually(
                 calls.afterProgress(deadline), "leader of shard " + shard, () -> calls.locateLeader(founded));
         boolean unused = leader.appliedLsn() == 0;
-        if (!arguments.standby()
+        if (arguments.initial()) {
+            beginAtNewestVersion(shard, true);
+        } else if (!arguments.standby()
                 && (!exists || unused)) { // what serves already is raised by who says so: there is no way back
-            beginAtNewestVersion(shard);
+            beginAtNewestVersion(shard, false);
         }
         return created;
     }
@@ -122,7 +124,7 @@ public final class ShardCreation {
     }
 
     /** The log begins with the oldest version that its members may have; where all answer, it goes on with the newest. */
-    private void beginAtNewestVersion(ShardId shard) {
+    private void beginAtNewestVersion(ShardId shard, boolean needsAll) {
         Versions survey = versions.survey(shard);
         if (!isWhole(survey)) {
             progress.accept("shard " + shard + " waits for members that have not opened it yet");
@@ -131,6 +133,9 @@ public final class ShardCreation {
                     "members of shard " + shard,
                     () -> versions.survey(shard),
                     ShardCreation::isWhole);
+        }
+        if (needsAll && !isWhole(survey)) {
+            throw new AdminException("BEHIND", "shard " + shard + " waits for its members " + survey.silent());
         }
         boolean older = !survey.newest().equals(survey.versions());
         if (older && isWhole(survey)) {

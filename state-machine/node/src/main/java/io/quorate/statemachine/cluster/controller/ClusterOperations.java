@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
@@ -31,6 +32,7 @@ import java.util.stream.Stream;
 /** The operations that change the metadata of shards: carried out on the metadata shard's leader. Blocking. */
 public final class ClusterOperations {
     private static final int DEFAULT_REPLICAS = 3;
+    private static final String FORMED = "formed";
 
     private final ClusterId cluster;
     private final MetadataShard metadata;
@@ -79,6 +81,10 @@ public final class ClusterOperations {
                 DescriptorJson.parse(() -> applications.create(application)).oldestVersion();
         Optional<ObjectNode> before = metadata.get(ShardRecord.key(shard.value()));
         Optional<ShardRecord> known = before.map(ShardRecord::read);
+        if (request.initial() && known.filter(ClusterOperations::wasRemoved).isPresent()) {
+            throw new AdminException(
+                    "EXISTS", "shard " + shard + " was removed, so the bootstrap does not create it again");
+        }
         if (known.isPresent() && known.get().state() != ShardRecord.State.REMOVED) {
             return new ShardOps.Created(repeated(known.get(), application, standby, consensus), false);
         }
@@ -101,6 +107,12 @@ public final class ClusterOperations {
         changes.add(new MetadataShard.Change(key, before, Optional.of(update)));
         changes.addAll(nodes.joining(joining));
         metadata.replaceAll(changes);
+    }
+
+    private static boolean wasRemoved(ShardRecord record) {
+        return record.state() == ShardRecord.State.REMOVING
+                || record.state() == ShardRecord.State.REMOVED
+                || !record.descriptor().generation().equals(Generation.FIRST);
     }
 
     private static ShardRecord repeated(ShardRecord known, String application, boolean standby, Consensus consensus) {
@@ -243,5 +255,18 @@ public final class ClusterOperations {
                 .map(ShardRecord::read)
                 .filter(record -> record.state() != ShardRecord.State.REMOVED)
                 .toList();
+    }
+
+    /** Returns how far a bootstrap has come. A recovery ends it, because recovered metadata may lack the latest changes. */
+    public NodeOps.Formed formed() {
+        return new NodeOps.Formed(
+                metadata.get(FORMED).isPresent() || !metadata.generation().equals(Generation.FIRST),
+                metadata.list(NodeRecord.PREFIX).size());
+    }
+
+    /** Records that the initial shards have been created. */
+    public NodeOps.Formed markFormed() {
+        metadata.replace(FORMED, Optional.empty(), Optional.of(DescriptorJson.object()));
+        return formed();
     }
 }

@@ -37,6 +37,20 @@ public final class NodeOps {
     public static final AdminOperation<Remove, NodeRecord> REMOVE =
             change("nodes.remove", Remove.class, NodeRecord.class);
 
+    public static final AdminOperation<Empty, Formed> FORMED =
+            read("nodes.formed", Empty.class, Formed.class, Access.OPERATOR);
+    public static final AdminOperation<Empty, Formed> MARK_FORMED =
+            change("nodes.markFormed", Empty.class, Formed.class);
+
+    /** @param nodes how many nodes were ever registered */
+    public record Formed(boolean complete, int nodes) {}
+
+    /**
+     * @param forming the cluster that the node has agreed to form, until that is complete
+     * @param existing a cluster that the node knows to exist, so that it will form no other
+     */
+    public record Bootstrap(BootstrapPlan plan, Optional<ClusterId> forming, Optional<ClusterId> existing) {}
+
     public record Hello(
             VersionRange featureLevels,
             Optional<String> dismissed,
@@ -45,7 +59,8 @@ public final class NodeOps {
             PeerId peer,
             String address,
             Optional<String> run,
-            @OrNull Optional<ClusterId> cluster) {}
+            @OrNull Optional<ClusterId> cluster,
+            Optional<Bootstrap> bootstrap) {}
 
     public record Join(ClusterId cluster) {}
 

@@ -70,7 +70,36 @@ public final class ShardOps {
             List<NodeId> nodes,
             @IfSet boolean preloaded,
             @JsonUnwrapped Consensus engine,
-            @IfSet boolean dryRun) {
+            @IfSet boolean dryRun,
+            @IfSet boolean initial) {
+
+        @SuppressWarnings("checkstyle:ParameterNumber")
+        public Create(
+                ShardId shard,
+                String application,
+                boolean standby,
+                Optional<Integer> replicas,
+                List<NodeId> nodes,
+                boolean preloaded,
+                Consensus engine,
+                boolean dryRun) {
+            this(shard, application, standby, replicas, nodes, preloaded, engine, dryRun, false);
+        }
+
+        /** Returns the request of a bootstrap, which is refused if a shard of this name was ever removed. */
+        public static Create ofInitial(BootstrapPlan.InitialShard shard, int replicas) {
+            return new Create(
+                    shard.name(),
+                    shard.application(),
+                    false,
+                    Optional.of(replicas),
+                    List.of(),
+                    false,
+                    shard.engine(),
+                    false,
+                    true);
+        }
+
         public static Create of(
                 ShardId shard,
                 String application,
@@ -82,7 +111,7 @@ public final class ShardOps {
         }
 
         public Create on(List<NodeId> chosen, boolean dry) {
-            return new Create(shard, application, standby, replicas, chosen, preloaded, engine, dry);
+            return new Create(shard, application, standby, replicas, chosen, preloaded, engine, dry, initial);
         }
     }
 

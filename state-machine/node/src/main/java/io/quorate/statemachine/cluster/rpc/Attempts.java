@@ -96,6 +96,11 @@ public final class Attempts {
                 : new AdminException(last.error(), last.getMessage() + "; before that: " + before.getMessage(), last);
     }
 
+    /** Returns whether a later attempt may succeed without an operator's help. */
+    public static boolean mayPass(AdminException failure) {
+        return PASSING.contains(failure.error());
+    }
+
     /** Returns whether a call failed because its node did not answer. */
     public static boolean isSilence(AdminException failure) {
         return !hasReason(failure);

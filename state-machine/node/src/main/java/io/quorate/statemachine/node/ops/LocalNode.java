@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
@@ -44,4 +45,9 @@ public interface LocalNode {
 
     /** From now on it serves no shard any more. */
     void dismiss(String why);
+
+    /** Returns the node's part in a bootstrap, if it was given initial peers. */
+    default Optional<NodeOps.Bootstrap> bootstrap() {
+        return Optional.empty();
+    }
 }

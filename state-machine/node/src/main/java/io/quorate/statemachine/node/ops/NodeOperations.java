@@ -136,6 +136,8 @@ public final class NodeOperations implements AdminHandler {
         serve(NodeOps.PLACE, request -> nodes().place(request));
         serve(NodeOps.USE, request -> nodes().use(request));
         serve(NodeOps.REMOVE, request -> nodes().remove(request));
+        serve(NodeOps.FORMED, request -> cluster().formed());
+        serve(NodeOps.MARK_FORMED, request -> cluster().markFormed());
         serve(ShardOps.SEED, request -> cluster().seed(request));
         serve(ShardOps.LIST, request -> cluster().listShards(request));
         serve(ShardOps.CREATE, request -> cluster().createShard(request));
@@ -309,7 +311,8 @@ public final class NodeOperations implements AdminHandler {
                 self.peer(),
                 node.address(),
                 Optional.of(node.run()),
-                self.cluster());
+                self.cluster(),
+                node.bootstrap());
     }
 
     private void checkCluster(ClusterId meant) {

@@ -1,0 +1,48 @@
+package io.quorate.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.cli.yaml.ConfigException;
+import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BootstrapSectionTest {
+
+    private static Optional<BootstrapPlan> parse(String section) {
+        return ConfigFile.parse(
+                        Path.of("node.yaml"),
+                        "node: n1\nlisten: 127.0.0.1:7001\ndataDirectory: d\nbootstrap: " + section)
+                .bootstrap();
+    }
+
+    @Test
+    void orderCaseAndDefaultsDoNotMakeListsDiffer() {
+        assertThat(parse("{peers: [B:2, a:1], shards: [{name: y, consensus: Paxos}, {name: x}]}"))
+                .isEqualTo(
+                        parse("{peers: [a:1, b:2], shards: [{name: x, application: kv}, {name: y, consensus: paxos}]}"))
+                .get()
+                .hasToString("peers [a:1, b:2] and shards [x (kv on raft), y (kv on paxos)]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{shards: [{name: x}]} | at least one initial peer",
+                "{peers: [a:1, A:1]} | a:1 is listed twice",
+                "{peers: [a:1], shards: [{name: x}, {name: x}]} | x is listed twice",
+                "{peers: [a:1], shards: [{name: meta}]} | reserved",
+                "{peers: [a:1], shards: [{name: x, consensus: rafd}]} | only raft, paxos, gossip",
+                "{peer: [a:1]} | did you mean"
+            })
+    void aMistakeIsNamed(String section, String message) {
+        assertThatThrownBy(() -> parse(section))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining(message);
+    }
+}

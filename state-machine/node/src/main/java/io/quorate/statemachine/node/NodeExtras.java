@@ -1,0 +1,14 @@
+package io.quorate.statemachine.node;
+
+import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
+import java.util.Optional;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+
+/**
+ * The settings of a {@link NodeBuilder} that are not in {@link NodeConfig}.
+ *
+ * @param interceptor sees every call that arrives at the node's port
+ */
+record NodeExtras(Optional<BootstrapPlan> bootstrap, Optional<ServerInterceptor> interceptor) {
+    static final NodeExtras NONE = new NodeExtras(Optional.empty(), Optional.empty());
+}
