@@ -25,6 +25,8 @@
   <dependencies>
     <!-- All that the kit and the history checker bring to a user's tests. The suites of this project are in src/test. -->
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId></dependency>
+    <!-- For the extension only. A user's project brings its own JUnit. -->
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-bench</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-paxos</artifactId><scope>test</scope></dependency>

@@ -226,6 +226,8 @@ class ArchitectureTest {
     static final ArchRule whatIsPublishedForTestsOfUsersNeedsNoTestFramework = noClasses()
             .that()
             .resideInAnyPackage("io.quorate.tests..")
+            .and()
+            .resideOutsideOfPackage("io.quorate.tests.junit")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.junit..", "net.jqwik..", "org.assertj..", "org.awaitility..", "ch.qos.logback..");
