@@ -66,6 +66,7 @@
     <archunit.version>1.4.1</archunit.version>
     <errorprone.version>2.53.0</errorprone.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <sqlite.version>3.50.3.0</sqlite.version>
     <assertj.version>3.27.7</assertj.version>
     <japicmp.version>0.27.0</japicmp.version>
     <!-- What users' projects impose on Quorate in ForeignClassPathsTest. -->
@@ -133,6 +134,7 @@
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
       <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>${selenium.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
+      <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

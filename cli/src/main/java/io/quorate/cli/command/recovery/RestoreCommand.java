@@ -8,6 +8,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.FileImport;
 import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.statemachine.node.ShardRestore.Restored;
 import io.quorate.statemachine.service.AdminException;
@@ -20,6 +21,7 @@ import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,7 +36,7 @@ import picocli.CommandLine.Option;
         name = "restore",
         description = {
             "Creates a shard from an archive, up to its end, an entry or a time, or from a snapshot that 'quorate raid"
-                    + " snapshot' wrote.",
+                    + " snapshot' wrote. With --files, it starts from an application's existing files.",
             "",
             "No shard is overwritten: choose another name, or remove the old shard first. The new shard starts its own"
                     + " timeline, so it cannot be mistaken for the old shard or its standbys.",
@@ -62,6 +64,25 @@ public final class RestoreCommand extends OnObjects implements Runnable {
             paramLabel = "SHARD:NAME",
             description = "The striped file that is the snapshot. Default: none, with --archive.")
     private Converters.ShardFile snapshot;
+
+    @Option(
+            names = "--files",
+            paramLabel = "DIRECTORY",
+            description = "Existing files of an application that keeps its own state. Default: none.")
+    private Path files;
+
+    @Option(
+            names = "--application",
+            paramLabel = "NAME",
+            description = "The application that opens --files. Default: none.")
+    private String application;
+
+    @Option(
+            names = "--apply-version",
+            paramLabel = "N",
+            converter = Converters.Count.class,
+            description = "The version of that application with which the shard begins. Default: 1.")
+    private Integer applyVersion;
 
     @Option(
             names = "--to-lsn",
@@ -103,6 +124,10 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     public void run() {
         cluster().tls(); // wrong options are named before anything is read
         engine.consensus();
+        if (files != null || application != null || applyVersion != null) {
+            print(restoreFiles());
+            return;
+        }
         if ((place == null) == (snapshot == null)) {
             throw new CommandFailure(ExitCode.USAGE, "say what to restore: either --archive or --snapshot");
         }
@@ -113,6 +138,30 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         Restored done = snapshot == null
                 ? restore(archive.open(place), Optional.of(ArchiveOptions.forNodes(place)))
                 : objects(snapshot.shard(), this::restoreSnapshot);
+        print(done);
+    }
+
+    private Restored restoreFiles() {
+        if (files == null || application == null || place != null || snapshot != null || lsn != null || time != null) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "--files and --application need each other, and exclude --archive, --snapshot, --to-lsn and --to-time");
+        }
+        try {
+            return FileImport.run(
+                    shard(),
+                    application,
+                    applyVersion == null ? 1 : applyVersion,
+                    files,
+                    from -> restore(from, Optional.empty()));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCode.FAILED, "cannot import " + files + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void print(Restored done) {
         printResult(
                 Map.of(
                         "shard",

@@ -2,9 +2,11 @@ package io.quorate.statemachine.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.admin.ClusterFounding;
 import io.quorate.statemachine.cluster.admin.EachReplica;
 import io.quorate.statemachine.cluster.admin.ShardRemoval;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
@@ -23,6 +25,7 @@ import io.quorate.statemachine.node.ops.TailOperations;
 import io.quorate.statemachine.node.ops.VerifyOperations;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -38,6 +41,8 @@ import io.quorate.wal.membership.MembershipView;
 import io.quorate.wal.slot.EntryOutcomes;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.chunk.ChunkUse;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -515,5 +520,32 @@ public final class ClusterAdmin implements AutoCloseable {
     @Override
     public void close() {
         calls.close();
+    }
+
+    /**
+     * Creates a shard of an application that keeps its own state, and starts it from existing files. A call that failed halfway may be
+     * repeated with the same files.
+     *
+     * @param directory holds what the application's save would write; it is only read, and must not change meanwhile
+     * @param application gives its name and the version with which the shard begins
+     * @param nodes where; empty lets the cluster choose {@code replicas} nodes
+     * @throws IOException if the files cannot be read, or a member cannot open them
+     * @throws AdminException {@code EXISTS} or {@code COMPLETE} if the shard exists; its data stays
+     */
+    public void createShardFrom(
+            Path directory,
+            ShardId shard,
+            Application application,
+            List<NodeId> nodes,
+            int replicas,
+            Consensus consensus)
+            throws IOException {
+        FileImport.run(shard, application.name(), application.version(), directory, archive -> {
+            ShardRestore restore =
+                    new ShardRestore(this, archive, Optional.empty(), ArchiveRestore.Until.END, (lsn, bytes) -> {});
+            ShardRecord reserved = restore.reserve(shard, nodes, replicas, consensus);
+            restore.load(reserved);
+            return restore.open(reserved);
+        });
     }
 }

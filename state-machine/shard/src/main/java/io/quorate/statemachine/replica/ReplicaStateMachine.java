@@ -226,6 +226,18 @@ public final class ReplicaStateMachine {
         if (index <= position.index()) {
             return List.of();
         }
+        if (store instanceof ExternalState external) {
+            // Each batch is committed by itself, so a failure never makes the application see an earlier one twice.
+            return external.change(() -> {
+                List<AppendOutcome> outcomes = gather(term, index, entries);
+                commit();
+                return outcomes;
+            });
+        }
+        return gather(term, index, entries);
+    }
+
+    private List<AppendOutcome> gather(long term, long index, EntryBatch entries) {
         if (StateCopy.isIn(entries)) {
             return copy(term, index, entries);
         }
@@ -256,6 +268,9 @@ public final class ReplicaStateMachine {
             kept.rewrite(index, batch);
         });
         store.write(batch, new Position(taken.lsn, term, index, taken.clusterTimeMillis));
+        if (taken.complete && store instanceof ExternalState external) {
+            external.adoptCopy();
+        }
         load();
         journal.committed(List.of(), position.lsn(), system.need());
         return taken.outcomes;

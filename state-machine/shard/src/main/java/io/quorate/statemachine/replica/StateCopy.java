@@ -1,6 +1,7 @@
 package io.quorate.statemachine.replica;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateSnapshot;
@@ -14,6 +15,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.ShippedState;
@@ -50,7 +52,9 @@ public final class StateCopy {
             if (objection.isEmpty() && followed.isNew(part)) {
                 replace(part, store, into);
                 followed.copied(part);
+                taken.complete = part.last();
                 if (part.last()) {
+                    requireSameKind(store, into);
                     taken.lsn = part.copy().lsn();
                     taken.clusterTimeMillis = part.copy().clusterTimeMillis();
                 }
@@ -63,11 +67,40 @@ public final class StateCopy {
         return taken;
     }
 
+    private static void requireSameKind(StateStore store, StateBatch batch) {
+        boolean files = new BatchTransaction(store.view(Keyspace.SYSTEM), batch, Keyspace.SYSTEM)
+                .get(ExternalState.FILES_KEY)
+                .isPresent();
+        if (files != store instanceof ExternalState) {
+            throw new IllegalStateException(
+                    files
+                            ? "the copied state consists of files, but the application here keeps keys and values"
+                            : "the copied state consists of keys and values, but the application here keeps its own state");
+        }
+    }
+
+    /** Returns true if a state was taken in the middle of a copy. */
+    public static boolean isPartial(StateSnapshot state) {
+        return state.view(Keyspace.SYSTEM)
+                .get(StoredFollowing.KEY)
+                .map(FollowedLog::load)
+                .filter(FollowedLog::isCopying)
+                .isPresent();
+    }
+
+    /** Returns the rows of a state that comes from no log. */
+    public static StateBatch firstRows(LogVersions versions) {
+        StateBatch rows = new StateBatch();
+        rows.put(Keyspace.SYSTEM, StoredVersions.KEY, versions.encode());
+        return rows;
+    }
+
     /** What came of the parts of one batch. */
     static final class Taken {
         final List<AppendOutcome> outcomes = new ArrayList<>();
         Lsn lsn;
         long clusterTimeMillis;
+        boolean complete;
 
         private Taken(Lsn lsn, long clusterTimeMillis) {
             this.lsn = lsn;

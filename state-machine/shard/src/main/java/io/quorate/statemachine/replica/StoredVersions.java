@@ -12,7 +12,7 @@ import io.quorate.wal.log.VersionSupport;
 
 /** The versions in force as a row of {@link Keyspace#SYSTEM}. */
 final class StoredVersions {
-    private static final Bytes KEY = Bytes.utf8("versions");
+    static final Bytes KEY = Bytes.utf8("versions");
 
     private StoredVersions() {}
 

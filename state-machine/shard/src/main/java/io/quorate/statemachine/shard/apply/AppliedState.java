@@ -9,6 +9,7 @@ import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.SkippedEntryAppliedException;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredChain;
+import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
@@ -88,7 +89,8 @@ public final class AppliedState {
             SlotJournal journal) {
         this.descriptor = descriptor;
         this.application = application;
-        this.stores = stores;
+        this.stores =
+                stores instanceof WitnessStore.Factory ? stores : OwnStores.of(stores, application, descriptor.shard());
         this.live = live;
         this.verdicts = verdicts;
         this.journal = journal;
@@ -108,6 +110,15 @@ public final class AppliedState {
         return stores instanceof WitnessStore.Factory;
     }
 
+    public boolean keepsOwnState() {
+        return stores instanceof OwnStores;
+    }
+
+    /** Returns the time between checkpoints, if the application sets one. */
+    public Optional<Duration> checkpointInterval() {
+        return stores instanceof OwnStores own ? own.checkpointInterval() : Optional.empty();
+    }
+
     /** Of the last entry in the newest checkpoint; 0 if there is none. */
     public long checkpointIndex() {
         return checkpoints.latest().map(StateCheckpoint::index).orElse(0L);
@@ -125,7 +136,9 @@ public final class AppliedState {
     /** Opens a checkpoint in a scratch directory next to it, which is how a store finds damage. Any thread may call this. */
     void verify(Path checkpoint) throws IOException {
         Path scratch = checkpoint.resolveSibling(checkpoint.getFileName() + ".trial");
-        try (StateStore trial = stores.open(scratch, Optional.of(checkpoint))) {
+        try (StateStore trial = stores instanceof OwnStores own
+                ? own.openRows(scratch, checkpoint)
+                : stores.open(scratch, Optional.of(checkpoint))) {
             if (!chainListener.mayInstall(StoredChain.read(beginning.group(), trial))) {
                 throw new IOException("the checkpoint does not continue the log that this replica has applied");
             }
@@ -178,7 +191,12 @@ public final class AppliedState {
             Optional<StateCheckpoint> newest = checkpoints.newest();
             store = stores.open(live, newest.map(StateCheckpoint::directory));
             replica = new ReplicaStateMachine(
-                    store, application, SessionLimits.FEATURE_LEVEL_1, beginning, verdicts, journal);
+                    store,
+                    OwnStores.bind(application, store),
+                    SessionLimits.FEATURE_LEVEL_1,
+                    beginning,
+                    verdicts,
+                    journal);
             replica.keepChain();
             replica.reportTo(feed::record);
             feed.jumpedTo(replica.position().lsn());

@@ -94,7 +94,11 @@ final class GatheredEntries {
         kept.applied(entry.index(), length);
         unanswered.add(new Applied(submitted, outcomes, entry.epoch(), entry.index()));
         bytes += length;
-        if (last || isFull() || state.pins().isWanted(entry.index()) || log.committedIndex() <= entry.index()) {
+        if (last
+                || state.keepsOwnState()
+                || isFull()
+                || state.pins().isWanted(entry.index())
+                || log.committedIndex() <= entry.index()) {
             commit();
         } else {
             submitted.ifPresent(PendingBatch::markGathered);

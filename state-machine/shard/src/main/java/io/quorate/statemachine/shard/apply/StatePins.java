@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateSnapshot;
@@ -142,7 +143,7 @@ public final class StatePins {
     private synchronized void takeDue() {
         for (Pin pin : pins) {
             if (pin.snapshot.isEmpty() && pin.index <= index()) {
-                pin.snapshot = Optional.of(open().snapshot());
+                pin.snapshot = Optional.of(OwnStateStore.toCompare(open()));
             }
         }
         updateWanted();

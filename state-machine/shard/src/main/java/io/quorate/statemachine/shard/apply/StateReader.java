@@ -7,6 +7,7 @@ import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredOutcomes;
 import io.quorate.statemachine.replica.StoredSkips;
 import io.quorate.statemachine.replica.StoredTimers;
+import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateDigest;
@@ -70,6 +71,13 @@ public final class StateReader {
     /** Answers a query from one state, at or behind all that was applied before the call, and says from which. */
     public QueryResult query(Bytes query) {
         StateStore open = enter();
+        if (open instanceof OwnStateStore own) {
+            try {
+                return own.query(query, this::checkWhole);
+            } finally {
+                use.exit();
+            }
+        }
         try (QuerySnapshots.Lease lease = snapshots.lease(open)) {
             checkWhole();
             return new QueryResult(lease.position().lsn(), application.query(query, lease.view()));
@@ -101,7 +109,7 @@ public final class StateReader {
     /** As {@link io.quorate.statemachine.host.ShardShipping#copyState}. */
     public void copy(long id, int partBytes, StateCopy.Receiver receiver) {
         StateStore open = enter();
-        try (StateSnapshot snapshot = open.snapshot()) {
+        try (StateSnapshot snapshot = OwnStateStore.toCopy(open)) {
             checkWhole();
             Position at = snapshot.position();
             LogHistory history = standing.get().history().upTo(at.lsn());
@@ -149,7 +157,7 @@ public final class StateReader {
 
     public StateDigest digest() {
         StateStore open = enter();
-        try (StateSnapshot snapshot = open.snapshot()) {
+        try (StateSnapshot snapshot = OwnStateStore.toCompare(open)) {
             checkWhole();
             return StateDigest.of(snapshot);
         } finally {

@@ -1,6 +1,8 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.ShardDescriptor;
@@ -39,8 +41,10 @@ public final class PreloadTable {
         }
         end(group);
         try {
-            StateStore store = config.stores().openToLoad(directory.live(group));
-            open.put(group, new Preload(descriptor, config.applications().apply(descriptor.application()), store));
+            Application application = config.applications().apply(descriptor.application());
+            StateStore store = OwnStores.of(config.stores(), application, descriptor.shard())
+                    .openToLoad(directory.live(group));
+            open.put(group, new Preload(descriptor, OwnStores.bind(application, store), store));
         } catch (StateStoreException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -14,6 +14,7 @@ import io.quorate.statemachine.shard.log.SlotSegments;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.segment.LogIdentity;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -38,6 +39,7 @@ record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext
                 directory.live(group),
                 marks,
                 committed);
+        Duration interval = state.checkpointInterval().orElse(config.checkpointInterval());
         ReplicaDriver driver = new ReplicaDriver(state, health, config.kept().get());
         driver.runAs(config.self().toString());
         ShardReplica shard = new ShardReplica(driver, engine.apply(driver), committed, node);
@@ -46,6 +48,6 @@ record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext
                 shard,
                 driver,
                 new EntrySkips(driver, health, marks),
-                new CheckpointSchedule(config.checkpointInterval(), config.checkpointBytes(), System.nanoTime()));
+                new CheckpointSchedule(interval, config.checkpointBytes(), System.nanoTime()));
     }
 }

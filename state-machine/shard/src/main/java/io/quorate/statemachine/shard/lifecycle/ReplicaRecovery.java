@@ -8,9 +8,11 @@ import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -196,7 +198,7 @@ public final class ReplicaRecovery {
             Path checkpoint = first.directory()
                     .resolve("sm")
                     .resolve(CheckpointStorage.nameOf(FirstState.TERM, FirstState.INDEX));
-            host.settings().stores().open(scratch, Optional.of(checkpoint)).close();
+            storesOf(next).open(scratch, Optional.of(checkpoint)).close();
             // An earlier call may have been killed between its last rename and the fsync.
             DurableFiles.syncDirectory(first.directory());
         } finally {
@@ -302,8 +304,7 @@ public final class ReplicaRecovery {
     }
 
     private StateStore openCheckpoint(ServedReplicas.Served replica, Path scratch) throws IOException {
-        return host.settings()
-                .stores()
+        return storesOf(replica.shard().descriptor())
                 .open(scratch, replica.driver().newestCheckpoint().map(StateCheckpoint::directory));
     }
 
@@ -313,7 +314,7 @@ public final class ReplicaRecovery {
         ShardDescriptor shard = replica.shard().descriptor();
         ReplicaStateMachine state = new ReplicaStateMachine(
                 store,
-                host.settings().applications().apply(shard.application()),
+                OwnStores.bind(host.settings().applications().apply(shard.application()), store),
                 SessionLimits.FEATURE_LEVEL_1,
                 new LogBeginning(new LogVersions(1, shard.applyVersion()), shard.groupId(), shard.standby()),
                 host.lives().marks(shard.groupId()),
@@ -332,5 +333,10 @@ public final class ReplicaRecovery {
         });
         state.commit();
         return state;
+    }
+
+    private StateStoreFactory storesOf(ShardDescriptor shard) {
+        return OwnStores.of(
+                host.settings().stores(), host.settings().applications().apply(shard.application()), shard.shard());
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.lifecycle;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
+import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.address.AddressBook;
@@ -17,6 +18,7 @@ import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.PeerRecipientCheck;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
@@ -218,7 +220,9 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /** @throws IllegalArgumentException if this node lacks the shard's engine or application, or that engine refuses its members or options */
     public void checkEngine(ShardDescriptor shard) {
         engines.check(shard);
-        settings.applications().apply(shard.application());
+        if (settings.applications().apply(shard.application()) instanceof StatefulApplication stateful) {
+            new OwnStores(settings.stores(), stateful, shard.shard()).checkpointInterval();
+        }
     }
 
     /**

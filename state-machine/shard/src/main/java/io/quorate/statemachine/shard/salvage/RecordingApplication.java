@@ -7,9 +7,12 @@ import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.Lsn;
+import java.util.Set;
 
 /** Records each entry with its outcome. An entry at which the application throws counts as refused, so that later ones are read too. */
-record RecordingApplication(Application application, SalvageLines lines) implements Application {
+record RecordingApplication(Application application, SalvageLines lines, Set<Lsn> failed, boolean ownState)
+        implements Application {
     @Override
     public String name() {
         return application.name();
@@ -27,6 +30,10 @@ record RecordingApplication(Application application, SalvageLines lines) impleme
 
     @Override
     public ApplyResult apply(LogEntry entry, StateTransaction state) {
+        if (failed.contains(entry.lsn())) {
+            lines.entry(entry, "failed");
+            return ApplyResult.refusal("the application failed at this entry");
+        }
         ApplyResult result;
         boolean tookEffect;
         try {
@@ -35,6 +42,10 @@ record RecordingApplication(Application application, SalvageLines lines) impleme
         } catch (StateStoreException e) {
             throw e; // The entry is not at fault, and a state without it would be wrong.
         } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+            if (ownState) {
+                failed.add(entry.lsn());
+                throw e;
+            }
             lines.entry(entry, "failed");
             return ApplyResult.refusal(e.toString());
         }

@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.replica.EntryHeldException;
 import io.quorate.statemachine.replica.EntryJournal;
+import io.quorate.statemachine.replica.ExternalState;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
@@ -11,6 +12,7 @@ import io.quorate.statemachine.shard.apply.EntryMarks;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
+import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
@@ -28,6 +30,7 @@ import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.UnsupportedVersionException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -35,8 +38,10 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -58,6 +63,12 @@ public final class ReplicaCopy {
     private long lastLsn;
     private String unread = "";
 
+    /** An own state cannot roll back. The replay begins again without an entry that failed, or ends before a batch that cannot be finished. */
+    private boolean again;
+
+    private final Set<Lsn> failed = new HashSet<>();
+    private long lastIndex = Long.MAX_VALUE;
+
     public ReplicaCopy(Parts parts, StateStoreFactory stores, Application application) {
         this.parts = parts;
         this.stores = stores;
@@ -74,7 +85,11 @@ public final class ReplicaCopy {
             LinkedTrees.link(parts.checkpoints(), original.resolve("checkpoints"));
             LinkedTrees.link(parts.slots(), original.resolve("slots"));
             LinkedTrees.link(parts.marks(), original.resolve("marks"));
-            replay(staging, parts.shard().isWitness(self));
+            Files.createDirectory(staging.resolve(SetAsideDirectory.STATE));
+            do {
+                again = false;
+                replay(staging, parts.shard().isWitness(self));
+            } while (again);
             if (lastLsn == 0 && unread.isEmpty()) {
                 return Optional.empty();
             }
@@ -92,7 +107,7 @@ public final class ReplicaCopy {
     }
 
     private void replay(Path staging, boolean witness) throws IOException {
-        Path state = Files.createDirectory(staging.resolve(SetAsideDirectory.STATE));
+        Path state = staging.resolve(SetAsideDirectory.STATE);
         Path live = staging.resolve("live");
         try (OutputStream out =
                 new BufferedOutputStream(Files.newOutputStream(staging.resolve(SetAsideDirectory.ENTRIES)))) {
@@ -129,21 +144,31 @@ public final class ReplicaCopy {
         ShardDescriptor shard = parts.shard();
         Optional<Path> newest =
                 new CheckpointStorage(parts.checkpoints()).newest().map(StateCheckpoint::directory);
-        try (StateStore store = stores.open(live, newest)) {
+        try (StateStore store = OwnStores.of(stores, application, shard.shard()).open(live, newest)) {
             ReplicaStateMachine machine = new ReplicaStateMachine(
                     store,
-                    new RecordingApplication(application, lines),
+                    new RecordingApplication(
+                            OwnStores.bind(application, store), lines, failed, store instanceof ExternalState),
                     SessionLimits.FEATURE_LEVEL_1,
                     new LogBeginning(new LogVersions(1, shard.applyVersion()), shard.groupId(), shard.standby()),
                     EntryMarks.open(parts.marks()),
                     EntryJournal.NONE);
+            int failures = failed.size();
             try {
                 log.replay(
                         machine.position().index(), (epoch, index, payload) -> apply(machine, epoch, index, payload));
             } catch (IOException | CorruptFormatException | EntryHeldException | UnsupportedVersionException e) {
                 unread = String.valueOf(e.getMessage());
+                again = store instanceof ExternalState && machine.position().index() < lastIndex;
+                lastIndex = machine.position().index();
             } catch (ApplyFailedException e) {
-                throw new IOException(e.getMessage(), e);
+                again = store instanceof ExternalState && failed.size() > failures;
+                if (!again) {
+                    throw new IOException(e.getMessage(), e);
+                }
+            }
+            if (again) {
+                return;
             }
             Position end = store.position();
             lastLsn = end.lsn().value();
@@ -154,7 +179,10 @@ public final class ReplicaCopy {
     }
 
     /** Each batch is stored by itself, so that a failure does not make the state machine apply, and record, earlier ones again. */
-    private static void apply(ReplicaStateMachine machine, long epoch, long index, Bytes payload) {
+    private void apply(ReplicaStateMachine machine, long epoch, long index, Bytes payload) {
+        if (index > lastIndex) {
+            return;
+        }
         if (index > machine.position().index() + 1) {
             throw new CorruptFormatException("the log lacks the entries from index "
                     + (machine.position().index() + 1) + " to " + (index - 1));

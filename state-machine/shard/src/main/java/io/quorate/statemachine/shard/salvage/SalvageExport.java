@@ -14,12 +14,17 @@ import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.Consensus;
 import io.quorate.wal.engine.EngineProvider;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.files.FileCheckpoint;
+import io.quorate.wal.files.FileList;
+import io.quorate.wal.files.FileRows;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -29,6 +34,11 @@ record SalvageExport(SetAsideReplica.Source shard, Path directory) {
         Optional<Path> checkpoint = new CheckpointStorage(directory.resolve(SetAsideDirectory.STATE))
                 .newest()
                 .map(StateCheckpoint::directory);
+        if (checkpoint.filter(FileCheckpoint::isIn).isPresent()) {
+            writeFiles(checkpoint.get(), new SalvageLines(out));
+            Files.copy(directory.resolve(SetAsideDirectory.ENTRIES), out);
+            return;
+        }
         try (StateStore store = stores.open(live, checkpoint)) {
             if (shard.engine().equals(Consensus.GOSSIP.engine())) {
                 provider().export(CheckpointedStore.viewOf(store), out);
@@ -62,6 +72,22 @@ record SalvageExport(SetAsideReplica.Source shard, Path directory) {
                     KvResult.decode(new KvApplication().query(rest.get().encode(), state));
             page.entries().forEach(entry -> lines.key(OptionalLong.of(entry.version()), entry.key(), entry.value()));
             rest = page.next().map(rest.get()::continueAt);
+        }
+    }
+
+    private static void writeFiles(Path checkpoint, SalvageLines lines) throws IOException {
+        try {
+            FileCheckpoint saved = FileCheckpoint.verified(checkpoint);
+            List<FileList.Item> items = saved.files().items();
+            items.stream()
+                    .filter(item -> item.sizeBytes() <= 0)
+                    .forEach(item -> lines.file(item.path() + (item.isDirectory() ? "/" : ""), 0, Bytes.EMPTY));
+            FileRows.read(saved.files(), saved::place, (file, offset, content) -> {
+                lines.file(items.get(file).path(), offset, content);
+                return true;
+            });
+        } catch (CorruptFormatException | UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 }

@@ -21,6 +21,14 @@ record SalvageLines(OutputStream out) {
         write(put(line, "entry", entry.payload()));
     }
 
+    void file(String path, long offset, Bytes content) {
+        write(JsonNodeFactory.instance
+                .objectNode()
+                .put("file", path)
+                .put("offset", offset)
+                .put("contentBase64", content.toArray()));
+    }
+
     void unappliedEntry(Bytes payload) {
         write(put(JsonNodeFactory.instance.objectNode().put("outcome", "unknown"), "entry", payload));
     }

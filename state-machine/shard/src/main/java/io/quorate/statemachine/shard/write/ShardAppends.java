@@ -137,6 +137,7 @@ public final class ShardAppends {
                         : tooWide(concern)
                                 .or(this::refusal)
                                 .or(this::following)
+                                .or(this::belowOwnStateLevel)
                                 .or(lease::refusal)
                                 .or(() -> backPressure));
     }
@@ -152,6 +153,25 @@ public final class ShardAppends {
     /** As {@link io.quorate.statemachine.host.ShardShipping#pushBack}. */
     public void pushBack(Optional<Rejected> refusal) {
         backPressure = refusal;
+    }
+
+    /** An older member cannot run an own state. Once the level is raised, none can join unnoticed. */
+    private Optional<Rejected> belowOwnStateLevel() {
+        if (!shard.state().keepsOwnState()) {
+            return Optional.empty();
+        }
+        boolean known = current;
+        if (shard.state().facts().versions().featureLevel() >= VersionSupport.EMBEDDING) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                known
+                        ? new Rejected(
+                                RejectReason.UNAVAILABLE,
+                                "an application with its own state needs feature level " + VersionSupport.EMBEDDING
+                                        + "; start all members with a build that has it, and run 'quorate shards upgrade "
+                                        + shard.descriptor().shard() + "'")
+                        : NOT_CURRENT);
     }
 
     private Optional<Rejected> following() {

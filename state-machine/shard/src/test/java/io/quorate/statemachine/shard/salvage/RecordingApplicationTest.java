@@ -16,6 +16,7 @@ import io.quorate.wal.log.Lsn;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RecordingApplicationTest {
@@ -47,7 +48,7 @@ class RecordingApplicationTest {
 
     private ApplyResult apply(Application application) {
         LogEntry entry = new LogEntry(new Lsn(1), 1, 1, LogRecord.sessionless(EntryKind.USER, Bytes.utf8("order")));
-        return new RecordingApplication(application, new SalvageLines(out)).apply(entry, null);
+        return new RecordingApplication(application, new SalvageLines(out), Set.of(), false).apply(entry, null);
     }
 
     @Test

@@ -1,0 +1,41 @@
+package io.quorate.statemachine.shard.own;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
+import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
+
+/** Presents an open {@link OwnStateStore} to the state machine as an ordinary application. */
+record BoundApplication(Application application, OwnStateStore store) implements Application {
+    @Override
+    public String name() {
+        return application.name();
+    }
+
+    @Override
+    public int version() {
+        return application.version();
+    }
+
+    @Override
+    public int oldestVersion() {
+        return application.oldestVersion();
+    }
+
+    @Override
+    public boolean tookEffect(ApplyResult result) {
+        return application.tookEffect(result);
+    }
+
+    @Override
+    public ApplyResult apply(LogEntry entry, StateTransaction transaction) {
+        return store.apply(entry, transaction);
+    }
+
+    @Override
+    public Bytes query(Bytes query, StateView view) {
+        return store.query(query).value();
+    }
+}

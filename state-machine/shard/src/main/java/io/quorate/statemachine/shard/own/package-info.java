@@ -1,0 +1,2 @@
+/** Runs applications that keep their own state. That state is only ever read at the position of the replica's store. API: internal. */
+package io.quorate.statemachine.shard.own;
