@@ -20,6 +20,9 @@ import java.util.function.Supplier;
  * another JVM with another locale, time zone, default charset and more than a second later. Answers to all commands and states must
  * be equal. What reads a clock in steps of a minute or more is not seen.
  *
+ * <p>A {@link io.quorate.statemachine.own.StatefulApplication} is compared by its digest and by the answers to {@link #queries}; it needs at
+ * least one of them. It is also saved and opened between entries, and compared around each refusal.
+ *
  * <p>Increments are legal: each entry is applied to a state once. An apply function that throws is a finding. Entries are applied by
  * the {@linkplain Application#version() newest version}; to check an older one that the application still has, check a subclass whose
  * {@code version()} is that one. Not thread-safe.

@@ -33,5 +33,9 @@ public enum Finding {
     /** A merge depends on the order of its arguments. */
     MERGE_NOT_COMMUTATIVE,
     /** A merge of three values depends on which two are merged first. */
-    MERGE_NOT_ASSOCIATIVE
+    MERGE_NOT_ASSOCIATIVE,
+    /** An own state could not be saved or opened, or what was opened is not the state at the time of the save. */
+    SAVE_DIFFERS,
+    /** An entry changed an own state although it was refused or reported no effect. */
+    REFUSAL_CHANGED_STATE
 }

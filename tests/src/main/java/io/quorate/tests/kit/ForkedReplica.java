@@ -40,8 +40,7 @@ final class ForkedReplica {
                 // Only the state at the end is sent back.
             }
         };
-        try (ReplicaRun run = new ReplicaRun(
-                history, new MemoryStateStores(), Path.of("forked"), () -> new GuardedApplication(application))) {
+        try (ReplicaRun run = new ReplicaRun(history, new MemoryStateStores(), Path.of("forked"), () -> application)) {
             run.undisturbed(observer);
             return new AnotherJvm.Seen(all, run.state());
         }

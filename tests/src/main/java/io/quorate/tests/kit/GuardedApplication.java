@@ -41,6 +41,8 @@ final class GuardedApplication implements Application {
         ApplyResult result;
         try {
             result = application.apply(entry, guarded);
+        } catch (BrokenRule broken) {
+            throw broken;
         } catch (RuntimeException | Error e) {
             checkManners();
             throw new BrokenRule(

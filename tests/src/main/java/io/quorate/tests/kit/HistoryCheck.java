@@ -1,13 +1,16 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.wal.log.Bytes;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Applies one history by several replicas of this JVM and compares them. */
 final class HistoryCheck {
@@ -44,7 +47,7 @@ final class HistoryCheck {
 
     /** Returns the number of restarts and crashes gone through. */
     int run() {
-        try (ReplicaRun first = open("first")) {
+        try (ReplicaRun first = new ReplicaRun(history, stores, directory.resolve("first"), this::probed)) {
             first.undisturbed(reference.recorder());
             waitUntilClockShows(System.currentTimeMillis() + 2);
             checkAgain(first);
@@ -54,6 +57,19 @@ final class HistoryCheck {
             }
             return interruptions;
         }
+    }
+
+    private Application probed() {
+        Application given = application.get();
+        if (!(given instanceof StatefulApplication stateful)) {
+            return given;
+        }
+        List<Bytes> probes = queries.stream()
+                .flatMap(generator ->
+                        Stream.generate(() -> generator.next(random)).limit(QUERIES))
+                .distinct()
+                .toList();
+        return new ProbedApplication(stateful, probes, random.split());
     }
 
     private void checkAgain(ReplicaRun first) {
@@ -74,8 +90,7 @@ final class HistoryCheck {
     }
 
     private ReplicaRun open(String name) {
-        return new ReplicaRun(
-                history, stores, directory.resolve(name), () -> new GuardedApplication(application.get()));
+        return new ReplicaRun(history, stores, directory.resolve(name), application);
     }
 
     private void compareQueries(ReplicaRun one, ReplicaRun other, Finding finding) {

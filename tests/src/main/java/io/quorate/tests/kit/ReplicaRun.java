@@ -1,16 +1,23 @@
 package io.quorate.tests.kit;
 
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.replica.EntryJournal;
 import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.shard.own.OwnStateStore;
+import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.VersionSupport;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +39,11 @@ final class ReplicaRun implements AutoCloseable {
     private final History history;
     private final StateStoreFactory stores;
     private final Path directory;
-    private final Supplier<GuardedApplication> applications;
+    private final Supplier<? extends Application> applications;
+
+    /** Holds the files of an own state, since the directory may be only a name. */
+    private final Optional<ScratchDirectory> scratch;
+
     private GuardedApplication application;
     private StateStore store;
     private ReplicaStateMachine replica;
@@ -40,23 +51,32 @@ final class ReplicaRun implements AutoCloseable {
     private int checkpoints;
     private int interruptions;
 
-    ReplicaRun(History history, StateStoreFactory stores, Path directory, Supplier<GuardedApplication> applications) {
+    ReplicaRun(
+            History history, StateStoreFactory stores, Path directory, Supplier<? extends Application> applications) {
         this.history = history;
         this.stores = stores;
-        this.directory = directory;
         this.applications = applications;
-        open();
+        Application first = applications.get();
+        this.scratch = first instanceof StatefulApplication ? Optional.of(new ScratchDirectory()) : Optional.empty();
+        this.directory = scratch.map(root -> root.make("run")).orElse(directory);
+        try {
+            open(first);
+        } catch (RuntimeException e) {
+            scratch.ifPresent(ScratchDirectory::close);
+            throw e;
+        }
     }
 
     /** As a process does when it starts: a new application over the last checkpoint. */
-    private void open() {
-        application = applications.get();
-        store = stores.open(directory.resolve("live"), checkpoint);
+    private void open(Application given) {
+        store = saving(
+                () -> OwnStores.of(stores, given, new ShardId("check")).open(directory.resolve("live"), checkpoint));
+        application = new GuardedApplication(OwnStores.bind(given, store));
         replica = new ReplicaStateMachine(
                 store,
                 application,
                 SessionLimits.FEATURE_LEVEL_1,
-                LogBeginning.of(new LogVersions(1, application.version())),
+                LogBeginning.of(new LogVersions(VersionSupport.EMBEDDING, application.version())),
                 EntryVerdicts.NONE,
                 EntryJournal.NONE);
     }
@@ -102,16 +122,24 @@ final class ReplicaRun implements AutoCloseable {
     /** A checkpoint that is not published is what a crash before its last step leaves. */
     private void takeCheckpoint(boolean published) {
         Path taken = directory.resolve("checkpoint-" + checkpoints++);
-        store.checkpoint(taken);
+        saving(() -> store.checkpoint(taken));
         if (published) {
             checkpoint = Optional.of(taken);
+        }
+    }
+
+    private <T> T saving(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (StateStoreException e) {
+            throw scratch.isPresent() ? new BrokenRule(Finding.SAVE_DIFFERS, e.getMessage(), e) : e;
         }
     }
 
     private void crash() {
         interruptions++;
         store.close();
-        open();
+        open(applications.get());
     }
 
     int interruptions() {
@@ -120,6 +148,9 @@ final class ReplicaRun implements AutoCloseable {
 
     Map<Bytes, Bytes> state() {
         Map<Bytes, Bytes> state = new TreeMap<>();
+        if (store instanceof OwnStateStore own) {
+            own.digest().ifPresent(digest -> state.put(Bytes.utf8("digest"), digest));
+        }
         store.view(Keyspace.USER).scan(Bytes.EMPTY, Optional.empty(), (key, value) -> {
             state.put(key, value);
             return true;
@@ -134,5 +165,6 @@ final class ReplicaRun implements AutoCloseable {
     @Override
     public void close() {
         store.close();
+        scratch.ifPresent(ScratchDirectory::close);
     }
 }

@@ -32,13 +32,19 @@ final class PoweredCluster implements AutoCloseable {
      */
     static PoweredCluster start(Path images, Path nodes, String fileSystem, Role third)
             throws IOException, InterruptedException {
+        return start(images, nodes, fileSystem, third, UnaryOperator.identity());
+    }
+
+    static PoweredCluster start(
+            Path images, Path nodes, String fileSystem, Role third, UnaryOperator<JavaProcessSpec> tuning)
+            throws IOException, InterruptedException {
         PoweredCluster powered = new PoweredCluster(ProcessCluster.open(nodes, true), nodes);
         try {
             for (int node = 1; node <= ChaosCluster.NODES; node++) {
                 powered.disks.add(PowerDisk.create(
                         images.resolve("n" + node + "." + fileSystem), powered.dataOf(node), fileSystem));
             }
-            powered.cluster = ChaosCluster.start(powered.processes, third, UnaryOperator.identity());
+            powered.cluster = ChaosCluster.start(powered.processes, third, tuning);
             return powered;
         } catch (IOException | InterruptedException | RuntimeException e) {
             powered.close();

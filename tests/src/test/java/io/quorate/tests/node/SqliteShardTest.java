@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.failover.recovery.ClusterRecovery;
+import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.host.ShardVerification;
@@ -15,6 +16,7 @@ import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.tests.cluster.SqliteRows;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.DirectoryArchiveStore;
@@ -28,14 +30,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,6 +108,26 @@ class SqliteShardTest {
         assertThat(recovery.recover(recovery.plan(Set.of(new NodeId("n3")))).failures())
                 .isEmpty();
         assertRows(promoted, "n1");
+    }
+
+    @Test
+    void writesWaitUntilEveryMemberHasShownItsFeatureLevel() throws IOException {
+        nodes.stop("n3");
+        admin.typed().createShard(SHARD, SqliteRows.NAME, LossScenario.ids("n1 n2 n3"), 3);
+        try (QuorateClient hasty =
+                QuorateClient.create(ClientConfig.of(nodes.address("n1")).withTimeout(Duration.ofSeconds(2)))) {
+            await().atMost(Nodes.PATIENCE).untilAsserted(() -> assertThat(hasty.shard(SHARD)
+                            .appendAndWait(Bytes.utf8("early"))
+                            .toString())
+                    .contains("quorate shards upgrade db"));
+        }
+        admin.removePeer(SHARD, new NodeId("n3"));
+        admin.typed().upgradeShard(SHARD, OptionalInt.empty(), false);
+        admin.addPeer(SHARD, nodes.address("n4"), Role.WITNESS);
+        assertRows(SHARD, "n1 n2");
+        assertThat(directory.resolve("n4/live/" + admin.find(SHARD).groupId()))
+                .as("a witness opens no state")
+                .doesNotExist();
     }
 
     private Path existingDatabase() throws Exception {

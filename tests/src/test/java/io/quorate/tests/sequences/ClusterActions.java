@@ -108,6 +108,13 @@ final class ClusterActions {
     private ClusterActions() {}
 
     private static Stream<String> layouts(World world) {
+        return placements(world)
+                .flatMap(layout -> layout.startsWith("gossip")
+                        ? Stream.of(layout)
+                        : Stream.of(layout, layout + " " + OwnKeys.NAME));
+    }
+
+    private static Stream<String> placements(World world) {
         return Choices.pairs(
                 Stream.of("raft", "paxos", "gossip", "gossip"), engine -> Choices.subsets(world.main.working(), 3)
                         .flatMap(nodes -> Collections.nCopies(1 << 2 * (nodes.split(",").length - 1), nodes)
@@ -121,14 +128,17 @@ final class ClusterActions {
     }
 
     private static void create(World world, Step step) {
+        String application = step.arguments().contains(OwnKeys.NAME) ? OwnKeys.NAME : "kv";
         if (world.run(
                         world.main,
-                        "shards create %s --consensus %s --nodes %s",
+                        "shards create %s --consensus %s --nodes %s --application %s",
                         step.argument(0),
                         step.argument(1),
-                        world.machines(step.argument(2)))
+                        world.machines(step.argument(2)),
+                        application)
                 .mayHaveChanged()) {
             world.created(step.argument(0));
+            world.shard(step).application = application;
         }
     }
 

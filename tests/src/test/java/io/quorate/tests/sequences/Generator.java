@@ -14,10 +14,14 @@ import java.util.random.RandomGenerator;
 final class Generator {
     private final RandomGenerator random;
     private final Set<Feature> features;
+    /** Whether the shards with a leader keep their own state. */
+    private final boolean ownState;
+
     private final Map<Action, Integer> weights = new LinkedHashMap<>();
 
     Generator(long seed) {
         random = new SplittableRandom(seed);
+        ownState = seed % 3 == 2;
         features = Feature.draw(random);
         for (Action action : Action.all()) {
             if (features.contains(action.feature())) {
@@ -50,6 +54,11 @@ final class Generator {
 
     /** Seeds with a standby spend their steps on one shard that can have one, in a small cluster. */
     private boolean suitsFeatures(Step step) {
+        if (step.action().matches("(re)?create")
+                && !step.argument(1).equals("gossip")
+                && step.arguments().contains(OwnKeys.NAME) != ownState) {
+            return false;
+        }
         boolean standby = features.contains(Feature.STANDBY);
         return switch (step.action()) {
             case "init" -> standby == Integer.parseInt(step.argument(0)) < 3;

@@ -18,7 +18,11 @@ final class LossChecks {
     }
 
     static Set<String> scan(Site site, String shard) {
-        Reply reply = Reply.of("kv scan " + shard + " --limit 100000 --timeout 1m --server " + site.seeds());
+        String options = " --timeout 1m --server " + site.seeds();
+        Reply scanned = Reply.of("kv scan " + shard + " --limit 100000" + options);
+        Reply reply = scanned.text().contains("use 'quorate app'")
+                ? Reply.of("app query " + shard + " all" + options)
+                : scanned;
         RuleViolation.check(reply.ok(), Rule.THERE_IS_A_WAY_ON, () -> shard + " cannot be read: " + reply.text());
         return Ledger.keysIn(reply.text());
     }

@@ -38,7 +38,7 @@ public final class NodeMain {
 
     static QuorateServer start(String name, String address, Path directory) throws IOException {
         NodeBuilder node = QuorateNode.builder(name, address, directory)
-                .applications(ApplicationCatalog.of(List.of(KvApplication::new)))
+                .applications(ApplicationCatalog.of(List.of(KvApplication::new, OwnKeys::new)))
                 .memory(RocksDbMemory.local())
                 .raft(RatisSettings.manyShards().withElectionTimeout(Duration.ofSeconds(1), Duration.ofMillis(1400)));
         return QuorateServer.builder(node)

@@ -32,6 +32,11 @@ class SequenceScenariosTest {
                 "init 3 1; create t gossip a1,a2; stop a2; remove-absent-peer t a2; recreate t raft a1");
     }
 
+    @Test
+    void anOwnStateIsArchivedAndTakenOver() {
+        check("own-state", "init 1 1; create s paxos a1 own; snapshot s; standby s; archive s; promote s");
+    }
+
     private static void check(String name, String text) {
         List<Step> steps = Step.parseAll(text);
 

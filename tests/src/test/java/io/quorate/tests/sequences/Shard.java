@@ -6,6 +6,9 @@ import java.util.Optional;
 /** What the operator has set up for one shard name, and so may expect to work. */
 final class Shard {
     final String name;
+
+    String application = "kv";
+
     /** The site that should take its writes. */
     Site primary;
     /** Whether the other site was attached as a standby of the present primary. */

@@ -110,8 +110,9 @@ final class StandbyActions {
         Site site = world.secondary(shard);
         world.run(
                 site,
-                "standby create %s --consensus %s --nodes %s",
+                "standby create %s --application %s --consensus %s --nodes %s",
                 shard,
+                shard.application,
                 shard.primary.placement(shard.name).map(Site.Placement::engine).orElse("raft"),
                 site.working().limit(3).toList());
     }

@@ -15,4 +15,12 @@ public enum ComparedSystem {
     public String toString() {
         return name().toLowerCase(Locale.ROOT);
     }
+
+    public boolean supports(ComparedState state) {
+        return switch (this) {
+            case RAFT, PAXOS -> true;
+            case SOFAJRAFT -> state != ComparedState.MEMORY;
+            case ETCD -> state == ComparedState.ROCKSDB;
+        };
+    }
 }

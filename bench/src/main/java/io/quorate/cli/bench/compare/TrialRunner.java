@@ -10,6 +10,7 @@ import io.quorate.cli.bench.quorate.OneShardCluster;
 import io.quorate.cli.bench.system.KeyValueCluster;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.ProcessCluster;
+import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.topology.Consensus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +70,9 @@ final class TrialRunner {
                         processes,
                         plan.nodeJvmArgs(),
                         new Consensus(trial.system().toString(), Map.of()),
-                        isStateful());
+                        trial.stateMachine() == ComparedState.ROCKSDB
+                                ? KvApplication.NAME
+                                : trial.stateMachine().toString());
             case SOFAJRAFT ->
                 peers.jraft(
                         Path.of(plan.peers()),

@@ -37,18 +37,21 @@ public final class OneShardCluster implements KeyValueCluster {
         this.target = new ShardsTarget(List.of(client.shard(SHARD)));
     }
 
-    /** @param stateful whether the shard runs the key-value application, or one that does nothing */
+    /** @param application {@code kv}, {@code none} or {@code memory} */
     public static KeyValueCluster start(
-            ProcessCluster processes, List<String> jvmArgs, Consensus consensus, boolean stateful)
+            ProcessCluster processes, List<String> jvmArgs, Consensus consensus, String application)
             throws IOException, InterruptedException {
         NodeProcesses nodes = new NodeProcesses(
-                processes, SERVERS, jvmArgs, "", stateful ? UnaryOperator.identity() : StatelessNode::insteadOf);
+                processes,
+                SERVERS,
+                jvmArgs,
+                "",
+                application.equals(KvApplication.NAME) ? UnaryOperator.identity() : StatelessNode::insteadOf);
         nodes.launchAll(SERVERS);
         ClusterAdmin admin = new ClusterAdmin(nodes.addresses(SERVERS), Optional.empty(), TIMEOUT, log::info);
         try {
             admin.init(SERVERS);
-            admin.createShard(
-                    SHARD, stateful ? KvApplication.NAME : StatelessNode.APPLICATION, List.of(), SERVERS, consensus);
+            admin.createShard(SHARD, application, List.of(), SERVERS, consensus);
             return new OneShardCluster(admin, nodes.addresses(SERVERS));
         } catch (RuntimeException e) {
             admin.close();

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A node with an application that does nothing, for measuring replication alone. */
+/** A node with an application that does nothing, for measuring replication alone, and one with a map in memory. */
 public final class StatelessNode {
     static final String APPLICATION = "none";
 
@@ -28,7 +28,9 @@ public final class StatelessNode {
         LogSetup.tellOfStates();
         ParentWatch.haltWhenParentGone();
         Path file = Path.of(args[List.of(args).indexOf("--config") + 1]);
-        NodeDaemon.start(ConfigFile.read(file), ApplicationCatalog.of(List.of(KvApplication::new, Discard::new)));
+        NodeDaemon.start(
+                ConfigFile.read(file),
+                ApplicationCatalog.of(List.of(KvApplication::new, Discard::new, MemoryMap::new)));
         Thread.currentThread().join();
     }
 

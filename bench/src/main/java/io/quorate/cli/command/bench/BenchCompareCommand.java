@@ -72,7 +72,7 @@ final class BenchCompareCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "rocksdb,none",
             description =
-                    "What entries are applied to. etcd has its own store, and runs only beside rocksdb. Default: ${DEFAULT-VALUE}.")
+                    "What entries are applied to: rocksdb, none or memory (raft and paxos only). etcd has its own store, and runs only beside rocksdb. Default: ${DEFAULT-VALUE}.")
     private List<ComparedState> stateMachines;
 
     @Option(
@@ -185,6 +185,10 @@ final class BenchCompareCommand implements Callable<Integer> {
         refuseIf(
                 systems.contains(ComparedSystem.ETCD) && !stateMachines.contains(ComparedState.ROCKSDB),
                 "etcd cannot run without its store: add rocksdb to --state-machines");
+        refuseIf(
+                systems.contains(ComparedSystem.SOFAJRAFT)
+                        && stateMachines.stream().noneMatch(ComparedSystem.SOFAJRAFT::supports),
+                "only raft and paxos run with memory: add rocksdb or none to --state-machines");
         return BenchNodes.measure(() -> report(compare())).status();
     }
 
@@ -216,7 +220,7 @@ final class BenchCompareCommand implements Callable<Integer> {
         List<TrialResult> trials = new ArrayList<>();
         for (ComparedState state : new LinkedHashSet<>(stateMachines)) {
             for (ComparedSystem system : chosen) {
-                if (system != ComparedSystem.ETCD || state != ComparedState.NONE) {
+                if (system.supports(state)) {
                     String directory = nodes.directory(system + "-" + state).toString();
                     trials.add(new CompareTrial(system, state, plan, directory, nodes.keep()).run(this::progress));
                 }

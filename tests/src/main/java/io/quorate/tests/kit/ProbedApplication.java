@@ -1,0 +1,153 @@
+package io.quorate.tests.kit;
+
+import io.quorate.statemachine.app.ApplyContext;
+import io.quorate.statemachine.own.OwnState;
+import io.quorate.statemachine.own.StatefulApplication;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.files.ImmutableFiles;
+import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.random.RandomGenerator;
+
+/**
+ * Checks an own state around its entries: a refusal must change nothing, and a save must open as the state before the entry. The entry
+ * is applied before the save finishes, as on a busy replica.
+ *
+ * @param probes queries whose answers describe the state, together with its digest
+ */
+record ProbedApplication(StatefulApplication application, List<Bytes> probes, RandomGenerator random)
+        implements StatefulApplication {
+    /** A save precedes each of the first entries, and one in this many afterwards. */
+    private static final int SAVE_EVERY = 8;
+
+    @Override
+    public String name() {
+        return application.name();
+    }
+
+    @Override
+    public int version() {
+        return application.version();
+    }
+
+    @Override
+    public int oldestVersion() {
+        return application.oldestVersion();
+    }
+
+    @Override
+    public OwnState open(ShardId shard, Path directory) throws Exception {
+        return new Probed(shard, application.open(shard, directory));
+    }
+
+    private List<Optional<Bytes>> observe(OwnState state) throws Exception {
+        List<Optional<Bytes>> seen = new ArrayList<>(List.of(state.digest()));
+        for (Bytes probe : probes) {
+            try {
+                seen.add(Optional.of(state.query(probe)));
+            } catch (IllegalArgumentException malformed) {
+                seen.add(Optional.empty());
+            } catch (Exception e) {
+                throw new BrokenRule(
+                        Finding.QUERY_DIFFERS, "query " + GuardedApplication.describe(probe) + " threw " + e, e);
+            }
+        }
+        return seen;
+    }
+
+    private static <T> T saving(Callable<T> step) {
+        try {
+            return step.call();
+        } catch (Exception e) {
+            throw new BrokenRule(Finding.SAVE_DIFFERS, "the state could not be saved and opened: " + e, e);
+        }
+    }
+
+    private final class Probed implements OwnState {
+        private final ShardId shard;
+        private final OwnState state;
+
+        Probed(ShardId shard, OwnState state) {
+            this.shard = shard;
+            this.state = state;
+        }
+
+        @Override
+        public ApplyResult apply(LogEntry entry, ApplyContext context) throws Exception {
+            List<Optional<Bytes>> before = observe(state);
+            if (entry.lsn().value() > SAVE_EVERY && random.nextInt(SAVE_EVERY) > 0) {
+                return apply(entry, context, before);
+            }
+            try (ScratchDirectory scratch = new ScratchDirectory()) {
+                Path saved = scratch.make("saved");
+                Saver saver = saving(() -> state.save(saved));
+                ApplyResult result = apply(entry, context, before);
+                if (!before.equals(saving(() -> reopen(saver, saved)))) {
+                    throw new BrokenRule(
+                            Finding.SAVE_DIFFERS,
+                            "the state that was saved before lsn " + entry.lsn()
+                                    + " has another digest or other answers once it is opened");
+                }
+                return result;
+            }
+        }
+
+        private ApplyResult apply(LogEntry entry, ApplyContext context, List<Optional<Bytes>> before) throws Exception {
+            ApplyResult result = state.apply(entry, context);
+            if (result != null
+                    && (result.refused() || !application.tookEffect(result))
+                    && !before.equals(observe(state))) {
+                throw new BrokenRule(
+                        Finding.REFUSAL_CHANGED_STATE,
+                        "command " + GuardedApplication.describe(entry.payload()) + " was refused at lsn " + entry.lsn()
+                                + ", but changed the state; check a command before you change anything");
+            }
+            return result;
+        }
+
+        private List<Optional<Bytes>> reopen(Saver saver, Path saved) throws Exception {
+            saver.finish();
+            new ImmutableFiles(application::isImmutable).list(saved);
+            OwnState opened = application.open(shard, saved);
+            if (opened == state) {
+                throw new IllegalStateException("open returned the same object twice");
+            }
+            try {
+                return observe(opened);
+            } finally {
+                opened.close();
+            }
+        }
+
+        @Override
+        public Bytes query(Bytes query) throws Exception {
+            return state.query(query);
+        }
+
+        @Override
+        public Saver save(Path directory) throws Exception {
+            return state.save(directory);
+        }
+
+        @Override
+        public Optional<Bytes> digest() throws Exception {
+            Optional<Bytes> digest = state.digest();
+            if (digest.isEmpty() && probes.isEmpty()) {
+                throw new IllegalArgumentException("the check cannot see the state of '" + name()
+                        + "': implement OwnState.digest, or give it queries");
+            }
+            return digest;
+        }
+
+        @Override
+        public void close() throws Exception {
+            state.close();
+        }
+    }
+}
