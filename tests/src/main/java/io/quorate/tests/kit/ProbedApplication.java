@@ -3,6 +3,7 @@ package io.quorate.tests.kit;
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.own.OwnState;
 import io.quorate.statemachine.own.StatefulApplication;
+import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.files.ImmutableFiles;
 import io.quorate.wal.log.ApplyResult;
@@ -43,7 +44,7 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
 
     @Override
     public OwnState open(ShardId shard, Path directory) throws Exception {
-        return new Probed(shard, application.open(shard, directory));
+        return new Probed(shard, OwnStores.openState(application, shard, directory));
     }
 
     private List<Optional<Bytes>> observe(OwnState state) throws Exception {
@@ -114,7 +115,7 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
         private List<Optional<Bytes>> reopen(Saver saver, Path saved) throws Exception {
             saver.finish();
             new ImmutableFiles(application::isImmutable).list(saved);
-            OwnState opened = application.open(shard, saved);
+            OwnState opened = OwnStores.openState(application, shard, saved);
             if (opened == state) {
                 throw new IllegalStateException("open returned the same object twice");
             }

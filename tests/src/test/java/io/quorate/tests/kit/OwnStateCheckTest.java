@@ -36,7 +36,7 @@ class OwnStateCheckTest {
 
         @Override
         public OwnState open(ShardId shard, Path directory) throws Exception {
-            return new Total(fault).load(directory);
+            return new Total(fault);
         }
     }
 

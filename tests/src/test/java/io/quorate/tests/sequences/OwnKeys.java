@@ -36,7 +36,7 @@ final class OwnKeys implements StatefulApplication {
 
     @Override
     public OwnState open(ShardId shard, Path directory) throws Exception {
-        return new Keys(new TreeSet<>()).load(directory);
+        return new Keys(new TreeSet<>());
     }
 
     private record Keys(Set<String> keys) implements MemoryState {

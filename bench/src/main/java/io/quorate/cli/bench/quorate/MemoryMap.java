@@ -29,7 +29,7 @@ final class MemoryMap implements StatefulApplication {
 
     @Override
     public OwnState open(ShardId shard, Path directory) throws Exception {
-        return new Values(new HashMap<>()).load(directory);
+        return new Values(new HashMap<>());
     }
 
     private record Values(Map<Bytes, byte[]> map) implements MemoryState {

@@ -7,6 +7,7 @@ import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.own.OwnState;
+import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
@@ -22,7 +23,7 @@ class MemoryMapTest {
     @Test
     void theLastPutIsReadAfterASave(@TempDir Path directory) throws Exception {
         Bytes key = Bytes.utf8("key");
-        OwnState state = new MemoryMap().open(new ShardId("s"), directory);
+        OwnState state = OwnStores.openState(new MemoryMap(), new ShardId("s"), directory);
         for (String value : List.of("first", "two", "end")) {
             state.apply(
                     new LogEntry(
@@ -35,8 +36,7 @@ class MemoryMapTest {
                     null);
         }
         state.save(directory).finish();
-        Bytes answer = new MemoryMap()
-                .open(new ShardId("s"), directory)
+        Bytes answer = OwnStores.openState(new MemoryMap(), new ShardId("s"), directory)
                 .query(KvQuery.get(key).encode());
         assertThat(((KvResult.Found) KvResult.decode(answer)).entry().map(KvEntry::value))
                 .contains(Bytes.utf8("end"));

@@ -153,6 +153,9 @@ public final class StoredTimers implements Timers {
         try {
             result = application.apply(entry, transaction);
         } catch (LevelTooLowException e) {
+            if (store instanceof ExternalState) {
+                throw e; // A refusal could not undo what the application has changed so far.
+            }
             result = ApplyResult.refusal(e.getMessage());
         }
         if (result.refused()) {

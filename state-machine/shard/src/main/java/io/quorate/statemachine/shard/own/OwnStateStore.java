@@ -109,8 +109,7 @@ public final class OwnStateStore implements StateStore, ExternalState {
         Path directory = scratch("own-");
         try {
             filler.fill(Files.createDirectories(directory));
-            return new Instance(
-                    Objects.requireNonNull(application.open(shard, directory), "open returned null"), directory);
+            return new Instance(OwnStores.openState(application, shard, directory), directory);
         } catch (Exception | Error e) {
             delete(directory);
             throw failed("open", e);

@@ -2,6 +2,8 @@ package io.quorate.statemachine.shard.own;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.identity.Rebuilding;
+import io.quorate.statemachine.own.MemoryState;
+import io.quorate.statemachine.own.OwnState;
 import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
@@ -12,10 +14,16 @@ import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.files.FileCheckpoint;
 import io.quorate.wal.log.CorruptFormatException;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Opens a store of the kind that a shard's application needs. */
 public record OwnStores(StateStoreFactory plain, StatefulApplication application, ShardId shard)
@@ -52,6 +60,25 @@ public record OwnStores(StateStoreFactory plain, StatefulApplication application
                     + interval.get() + ", which is not between 1 ms and 100 years");
         }
         return interval;
+    }
+
+    /** Opens a state in a directory with a save or with nothing, and fills one that is kept in memory. */
+    public static OwnState openState(StatefulApplication application, ShardId shard, Path directory) throws Exception {
+        boolean saved;
+        try (Stream<Path> files = Files.list(directory)) {
+            saved = files.findAny().isPresent();
+        }
+        OwnState state = Objects.requireNonNull(application.open(shard, directory), "open returned null");
+        if (saved && state instanceof MemoryState memory) {
+            try (DataInputStream in = new DataInputStream(new BufferedInputStream(
+                    new FileInputStream(directory.resolve(MemoryState.FILE).toFile()), 1 << 16))) {
+                memory.readFrom(in);
+            } catch (Exception e) {
+                state.close();
+                throw e;
+            }
+        }
+        return state;
     }
 
     /** Verifies a whole checkpoint, but opens only Quorate's rows. No code of the application runs. */
