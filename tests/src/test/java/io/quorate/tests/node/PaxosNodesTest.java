@@ -23,4 +23,7 @@ class PaxosNodesTest {
 
     @Nested
     class SkippedEntries extends SkipWithoutTest {}
+
+    @Nested
+    class JobsAndTimers extends JobsAndTimersTest {}
 }

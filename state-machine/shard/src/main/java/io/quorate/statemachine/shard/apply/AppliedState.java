@@ -336,7 +336,7 @@ public final class AppliedState {
         reader.copying(facts.standing().copying());
         appliedLsn.advance(replica.position().lsn().value());
         appliedIndex.advance(replica.position().index());
-        feed.publish(replica.position().lsn(), next);
+        feed.publish(replica.position(), next);
     }
 
     /**

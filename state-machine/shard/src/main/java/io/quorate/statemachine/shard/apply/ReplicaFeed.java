@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.apply;
 
+import io.quorate.statemachine.store.Position;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogEntry;
@@ -23,6 +24,7 @@ public final class ReplicaFeed {
     }
 
     private volatile List<Sink> sinks = List.of();
+    private volatile long appliedEpoch = -1;
 
     // Owned by the thread that applies.
     private final List<Applied> unpublished = new ArrayList<>();
@@ -41,6 +43,11 @@ public final class ReplicaFeed {
         return !sinks.isEmpty();
     }
 
+    /** Returns the epoch of the last consensus entry applied. All entries of earlier epochs were passed on. */
+    public long appliedEpoch() {
+        return appliedEpoch;
+    }
+
     void record(LogEntry entry, ApplyResult result) {
         if (hasSinks()) {
             unpublished.add(new Applied(entry, result));
@@ -56,7 +63,9 @@ public final class ReplicaFeed {
     }
 
     /** Passes on what the store holds. Later entries belong to a batch that failed. */
-    synchronized void publish(Lsn lsn, StateFacts now) {
+    synchronized void publish(Position position, StateFacts now) {
+        Lsn lsn = position.lsn();
+        appliedEpoch = position.term();
         long after = Math.min(lsn.value(), Math.max(published, unrecordedUpTo));
         published = lsn.value();
         facts = Optional.of(now);

@@ -83,9 +83,6 @@ final class ShardReplica implements HostedShard, GroupEvents {
     private final ServingGate gate;
     private final TimerFiring timers;
 
-    /** The last epoch in which this replica became ready to lead. */
-    private volatile long readyEpoch = -1;
-
     ShardReplica(ReplicaDriver driver, ConsensusGroup group, CommittedLog committed, NodeContext shared) {
         this.state = driver.state();
         this.descriptor = state.descriptor();
@@ -131,7 +128,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     /** Returns a token while this replica is a primary's leader that may take writes. */
     private Optional<FencingToken> leadership() {
-        long epoch = readyEpoch;
+        long epoch = state.feed().appliedEpoch();
         Standing standing = state.facts().standing();
         boolean leads = group.status() == ConsensusGroup.Status.LEADER && group.epoch() == epoch;
         boolean isPrimary =
@@ -313,7 +310,6 @@ final class ShardReplica implements HostedShard, GroupEvents {
     @Override
     public void leaderReady() {
         appends.leaderReady();
-        readyEpoch = group.epoch();
     }
 
     /** What cannot be applied or logged here may well be elsewhere: this replica neither leads nor campaigns until it is healed. */

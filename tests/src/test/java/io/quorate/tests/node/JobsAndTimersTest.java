@@ -1,0 +1,332 @@
+package io.quorate.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.statemachine.app.ApplyContext;
+import io.quorate.statemachine.app.ShardListener;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.ShardRestore;
+import io.quorate.statemachine.own.MemoryState;
+import io.quorate.statemachine.own.OwnState;
+import io.quorate.statemachine.own.StatefulApplication;
+import io.quorate.statemachine.ship.ArchiveRestore.Until;
+import io.quorate.statemachine.subscribe.KvFilter;
+import io.quorate.statemachine.subscribe.KvMirror;
+import io.quorate.statemachine.subscribe.KvSource;
+import io.quorate.statemachine.subscribe.Subscription;
+import io.quorate.tests.cluster.SuiteEngine;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchivePiece;
+import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.FencingToken;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.ship.Compression;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShippedEntries;
+import io.quorate.wal.slot.SlotCommand;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Listeners, fences and timers on whole nodes. */
+@Tag("integration")
+class JobsAndTimersTest {
+    private static final ShardId SHARD = new ShardId("s1");
+    private static final Bytes KEY = Bytes.utf8("k");
+    private static final Bytes LASTING = Bytes.utf8("lasting");
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    @TempDir
+    Path directory;
+
+    /** Records what it hears, and throws at each gain. */
+    private static final class Heard implements ShardListener.OfEntries {
+        private final List<String> events = new CopyOnWriteArrayList<>();
+        private volatile Optional<FencingToken> token = Optional.empty();
+
+        @Override
+        public void leadershipGained(FencingToken gained) {
+            events.add("gained");
+            token = Optional.of(gained);
+            throw new IllegalStateException("a bug in a listener");
+        }
+
+        @Override
+        public void leadershipLost(FencingToken lost) {
+            token = Optional.empty();
+        }
+
+        @Override
+        public void applied(LogEntry entry, ApplyResult result) {
+            events.add(entry.record().timer().isPresent() ? "timer" : "entry");
+        }
+
+        @Override
+        public void gap(Lsn resumesAfter) {
+            events.add("gap");
+        }
+
+        FencingToken awaitToken() {
+            return await().atMost(Nodes.PATIENCE)
+                    .until(() -> token, Optional::isPresent)
+                    .orElseThrow();
+        }
+    }
+
+    /** Keeps its own state: a command starts a timer, and the state counts the timers that fired. */
+    private static final class Alarms implements StatefulApplication, MemoryState {
+        private int fired;
+
+        @Override
+        public String name() {
+            return "alarms";
+        }
+
+        @Override
+        public OwnState open(ShardId shard, Path saved) throws Exception {
+            return new Alarms().load(saved);
+        }
+
+        @Override
+        public ApplyResult apply(LogEntry entry, ApplyContext context) {
+            if (entry.payload().isEmpty()) {
+                fired++;
+            } else {
+                for (int id = 0; id < 3000; id++) {
+                    context.timers().schedule(Bytes.utf8("t" + id), entry.timestampMillis() + 2000, Bytes.EMPTY);
+                }
+            }
+            return ApplyResult.OK;
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return Bytes.utf8(Integer.toString(fired));
+        }
+
+        @Override
+        public void writeTo(DataOutputStream out) throws IOException {
+            out.writeInt(fired);
+        }
+
+        @Override
+        public void readFrom(DataInputStream in) throws IOException {
+            fired = in.readInt();
+        }
+    }
+
+    private static Heard listen(Nodes nodes, String node) {
+        Heard heard = new Heard();
+        nodes.node(node).listen(SHARD, heard);
+        return heard;
+    }
+
+    private static HostedShard replica(Nodes nodes, ShardId shard) {
+        return nodes.node("n1").host().orElseThrow().find(shard).orElseThrow();
+    }
+
+    private static Object pending(HostedShard replica) {
+        return replica.metrics()
+                .getGauges((name, metric) -> name.contains("timers"))
+                .values()
+                .iterator()
+                .next()
+                .getValue();
+    }
+
+    @Test
+    void aFormerLeadersJobChangesNothingAndTimersFireOnceAcrossItsFailure() throws IOException {
+        try (Nodes nodes = new Nodes(directory, name -> new Alarms())) {
+            Map<String, Heard> heard = new TreeMap<>();
+            for (String node : List.of("n1", "n2", "n3")) {
+                nodes.start(node);
+                heard.put(node, listen(nodes, node));
+            }
+            try (ClusterAdmin admin = nodes.admin();
+                    QuorateClient client = nodes.client()) {
+                admin.init(3);
+                admin.typed().createShard(SHARD, "alarms", List.of(), 3, SuiteEngine.consensus());
+                admin.typed().transferLeadership(SHARD, new NodeId("n1"));
+                ShardClient shard = client.shard(SHARD);
+                ShardClient job = shard.fenced(heard.get("n1").awaitToken());
+                assertThat(job.appendAndWait(KEY)).isInstanceOf(Committed.class);
+                replica(nodes, SHARD).checkpoint(Nodes.PATIENCE).join();
+                nodes.stop("n1");
+                assertThat(heard.get("n1").token).isEmpty();
+                assertThat(job.appendAndWait(KEY, WriteConcern.ONE, Nodes.PATIENCE))
+                        .isInstanceOfSatisfying(Rejected.class, stale -> assertThat(stale.reason())
+                                .isEqualTo(RejectReason.STALE_EPOCH));
+
+                nodes.start("n1");
+                Heard restarted = listen(nodes, "n1");
+                await().atMost(Nodes.PATIENCE)
+                        .until(() -> !shard.queryAndWait(KEY).value().utf8().equals("0"));
+                admin.typed().transferLeadership(SHARD, new NodeId("n1"));
+                FencingToken again = restarted.awaitToken();
+                await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
+                    assertThat(pending(replica(nodes, SHARD))).isEqualTo(0L);
+                    assertThat(Collections.frequency(heard.get("n2").events, "timer"))
+                            .isEqualTo(3000);
+                    assertThat(heard.values()).allMatch(other -> other.token.isEmpty());
+                });
+                assertThat(shard.queryAndWait(KEY).value().utf8()).isEqualTo("3000");
+                assertThat(restarted.events).startsWith("gap");
+                assertThat(shard.fenced(again).appendAndWait(Bytes.EMPTY)).isInstanceOf(Committed.class);
+            }
+        }
+    }
+
+    @Test
+    void expiriesReachMirrorsAndOlderReadersAndGossipRefusesThem() throws IOException {
+        try (Nodes nodes = new Nodes(directory, name -> new Alarms())) {
+            nodes.start("n1");
+            try (ClusterAdmin admin = nodes.admin();
+                    QuorateClient client = nodes.client()) {
+                admin.init(1);
+                ShardId copy = new ShardId("copy");
+                admin.typed().createShard(SHARD, "kv", List.of(), 1, SuiteEngine.consensus());
+                admin.typed().createShard(copy, "kv", List.of(), 1, SuiteEngine.consensus());
+                admin.typed().changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, "m"));
+                KvClient kv = KvClient.of(client.shard(SHARD));
+                kv.put(LASTING, KEY, HOUR);
+                kv.put(KEY, KEY, Duration.ofMillis(1));
+                await().atMost(Nodes.PATIENCE).until(() -> kv.get(KEY).isEmpty());
+
+                KvClient mirrored = KvClient.of(client.shard(copy));
+                KvFilter all = new KvFilter(KvCommand.Write.class, Bytes.EMPTY);
+                KvMirror mirror = new KvMirror(new KvSource(admin, admin.find(SHARD), kv), mirrored, "m", all);
+                Subscription subscription = new Subscription(admin, SHARD, "m", all, mirror);
+                await().atMost(Nodes.PATIENCE).until(() -> !subscription.deliver());
+                assertThat(mirrored.get(LASTING)).isPresent();
+                assertThat(mirrored.get(KEY)).isEmpty();
+
+                assertOlderReaderUnderstands(nodes.address("n1"));
+                assertGossipRefuses(nodes, admin, client);
+            }
+        }
+    }
+
+    private static void assertOlderReaderUnderstands(String address) {
+        try (AdminClient older = new AdminClient(Optional.empty())) {
+            List<LogRecord> records = older
+                    .call(
+                            address,
+                            LogOps.TAIL,
+                            new LogOps.Tail(SHARD, new Lsn(1), Optional.empty(), 0, 0),
+                            Nodes.PATIENCE)
+                    .entries()
+                    .stream()
+                    .map(entry -> LogRecord.decode(entry.record(), 0))
+                    .toList();
+            assertThat(records).hasSize(3).noneMatch(LogRecord::isConditional);
+            assertThat(records.get(0).payload())
+                    .isEqualTo(KvCommand.put(LASTING, KEY).encode());
+        }
+    }
+
+    private static void assertGossipRefuses(Nodes nodes, ClusterAdmin admin, QuorateClient client) {
+        ShardId gossip = new ShardId("gossip");
+        admin.typed().createShard(gossip, "kv", List.of(), 1, Consensus.GOSSIP);
+        ShardClient fenced = client.shard(gossip).fenced(listen(nodes, "n1").awaitToken());
+        assertThatThrownBy(() -> KvClient.of(fenced).put(KEY, KEY)).hasMessageContaining("no fenced appends");
+        assertThatThrownBy(() -> KvClient.of(client.shard(gossip)).put(KEY, KEY, HOUR))
+                .hasMessageContaining("needs timers");
+        assertThatThrownBy(() -> nodes.node("n1").listen(gossip, new Heard()))
+                .hasMessageContaining("needs Raft or Paxos");
+    }
+
+    /** The archive's cluster time is decades behind the wall clock, from which the standby's own clock starts. */
+    @Test
+    void timersOfARestoredShardKeepTheirRemainingTimeOnItsPromotedStandby() throws IOException {
+        try (Nodes first = new Nodes(directory.resolve("a"), name -> new Alarms());
+                Nodes second = new Nodes(directory.resolve("b"), name -> new Alarms())) {
+            first.start("n1");
+            String address = second.start("n1");
+            Heard heard = listen(second, "n1");
+            try (ClusterAdmin primary = first.admin();
+                    ClusterAdmin standby = second.admin();
+                    QuorateClient client = second.client()) {
+                primary.init(1);
+                standby.init(1);
+                restoreWithTimer(primary);
+                FencingToken old = listen(first, "n1").awaitToken();
+                standby.typed().createStandby(SHARD, "kv", List.of(), 1, SuiteEngine.consensus());
+                primary.typed()
+                        .changeSlot(
+                                SHARD,
+                                new SlotCommand(SlotCommand.Operation.CREATE, "dr", Lsn.ZERO, 0, address, false));
+                await().atMost(Nodes.PATIENCE).until(() -> heard.events.contains("gap"));
+                assertThat(heard.events).doesNotContain("gained");
+
+                standby.typed().promoteStandby(SHARD);
+                assertThat(heard.awaitToken().timeline()).isGreaterThan(old.timeline());
+                assertThatThrownBy(() ->
+                                KvClient.of(client.shard(SHARD).fenced(old)).delete(LASTING))
+                        .hasMessageContaining("STALE_EPOCH");
+                KvClient kv = KvClient.of(client.shard(SHARD));
+                kv.put(KEY, KEY, Duration.ofMillis(1));
+                await().atMost(Nodes.PATIENCE).until(() -> kv.get(KEY).isEmpty());
+                assertThat(kv.get(LASTING)).isPresent();
+                await().atMost(Nodes.PATIENCE)
+                        .until(() -> pending(replica(second, SHARD)).equals(1L));
+            }
+        }
+    }
+
+    private void restoreWithTimer(ClusterAdmin admin) throws IOException {
+        Path place = directory.resolve("archive");
+        LogHistory history = LogHistory.of(new UUID(1, 2));
+        LogRecord level =
+                LogRecord.sessionless(EntryKind.VERSIONS, new LogVersions(VersionSupport.EMBEDDING, 1).encode());
+        LogRecord put = LogRecord.sessionless(
+                EntryKind.USER, KvCommand.put(LASTING, KEY, HOUR).encode());
+        List<LogEntry> entries = List.of(new LogEntry(new Lsn(1), 1, 1, level), new LogEntry(new Lsn(2), 1, 2, put));
+        Archive archive = Archive.open(new DirectoryArchiveStore(place), SHARD, "kv");
+        Archive.PieceWriter piece = archive.begin(ArchivePiece.Kind.LOG, "from-1");
+        piece.put(LogRecord.sessionless(
+                        EntryKind.SHIPPED, new ShippedEntries(history, 0, entries).encode(Compression.LZ4))
+                .encoded());
+        piece.finish(new Archive.Content(new Lsn(1), new Lsn(2), 1, 2, history));
+        ShardRestore restore = new ShardRestore(
+                admin, archive, place.toString(), new Until(new Lsn(2), Long.MAX_VALUE), (lsn, bytes) -> {});
+        ShardRecord reserved = restore.reserve(SHARD, List.of(), 1, SuiteEngine.consensus());
+        restore.load(reserved);
+        restore.open(reserved);
+    }
+}
