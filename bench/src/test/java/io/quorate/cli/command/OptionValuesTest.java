@@ -31,6 +31,7 @@ class OptionValuesTest {
     private static final Map<String, List<String>> BAD_OPTIONS = Map.ofEntries(
             Map.entry("--server", ADDRESSES),
             Map.entry("--timeout", TIMES_ABOVE_ZERO),
+            Map.entry("--ttl", List.of("0s", "-1s", "soon", "9999d", "")),
             Map.entry("--voters", COUNTS),
             Map.entry("--nodes", NAMES),
             Map.entry("--without", NAMES),

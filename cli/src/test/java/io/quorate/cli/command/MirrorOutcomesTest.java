@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.client.QuorateClient;
@@ -238,5 +239,18 @@ class MirrorOutcomesTest {
 
         assertThat(out.toString()).containsOnlyOnce("\"lsn\"").contains("slot tail is paused");
         assertThat(status).isEqualTo(ExitCode.REFUSED.status());
+    }
+
+    @Test
+    void aKeyWithATimeToLiveExpiresInTheMirrorToo() {
+        mirror("ttl", "all");
+        run("kv put source ttl/k v --ttl 1h" + at);
+        mirror("ttl", "all");
+        assertThat(target("ttl/k")).contains("v");
+        run("kv put source ttl/k v --ttl 1ms" + at);
+        await().atMost(TwoClusters.PATIENCE).until(() -> {
+            mirror("ttl", "all");
+            return target("ttl/k").isEmpty();
+        });
     }
 }

@@ -119,8 +119,8 @@ class JobsAndTimersTest {
         }
 
         @Override
-        public OwnState open(ShardId shard, Path saved) throws Exception {
-            return new Alarms().load(saved);
+        public OwnState open(ShardId shard, Path saved) {
+            return new Alarms();
         }
 
         @Override

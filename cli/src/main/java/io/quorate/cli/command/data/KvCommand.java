@@ -203,7 +203,7 @@ public final class KvCommand extends CommandGroup {
         @Option(
                 names = "--ttl",
                 paramLabel = "DURATION",
-                converter = Converters.Span.class,
+                converter = Converters.PositiveSpan.class,
                 description = "Deletes the key after this time, unless it is written again. Not for gossip shards.")
         private Duration ttl;
 

@@ -116,6 +116,18 @@ public final class Converters {
         }
     }
 
+    /** A {@link Span} above zero. */
+    public static final class PositiveSpan implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            Duration time = new Span().convert(text);
+            if (time.isZero()) {
+                throw new TypeConversionException("'" + text + "' is not above zero");
+            }
+            return time;
+        }
+    }
+
     /** A time that may be long: up to ten years. */
     public static final class Span implements ITypeConverter<Duration> {
         private static final Duration MOST = Duration.ofDays(3653);

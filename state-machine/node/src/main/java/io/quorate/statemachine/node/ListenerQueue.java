@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.app.ShardListener;
-import io.quorate.statemachine.shard.apply.ReplicaFeed;
+import io.quorate.wal.apply.ReplicaFeed;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.Lsn;
 import java.util.ArrayDeque;

@@ -3,7 +3,7 @@ package io.quorate.statemachine.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.app.ShardListener;
-import io.quorate.statemachine.shard.apply.ReplicaFeed;
+import io.quorate.wal.apply.ReplicaFeed;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;

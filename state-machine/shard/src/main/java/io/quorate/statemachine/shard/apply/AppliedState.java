@@ -9,12 +9,14 @@ import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.SkippedEntryAppliedException;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredChain;
+import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.apply.ReplicaFeed;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.StateCheckpoint;
@@ -69,6 +71,7 @@ public final class AppliedState {
     private volatile long clusterTimeMillis;
     private volatile LsnIndex lsnIndex = new LsnIndex(Position.START);
     private volatile StateFacts facts;
+    private volatile StoredTimers.Summary timers = StoredTimers.Summary.NONE;
     /** Written before the first batch; an index that nothing above was applied here before the group was opened. */
     private long appliedBefore = -1;
 
@@ -147,6 +150,10 @@ public final class AppliedState {
         } finally {
             DurableFiles.deleteTree(scratch);
         }
+    }
+
+    public StoredTimers.Summary timers() {
+        return timers;
     }
 
     public ReplicaFeed feed() {
@@ -332,11 +339,12 @@ public final class AppliedState {
                     replica.position().lsn(),
                     next.standing().problem().orElseThrow());
         }
+        timers = replica.timers();
         facts = next;
         reader.copying(facts.standing().copying());
         appliedLsn.advance(replica.position().lsn().value());
         appliedIndex.advance(replica.position().index());
-        feed.publish(replica.position(), next);
+        feed.publish(replica.position().lsn(), replica.position().term(), next.standing());
     }
 
     /**

@@ -2,7 +2,6 @@ package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
-import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.FollowedLog.Standing;
@@ -24,7 +23,6 @@ import java.util.Optional;
  * @param standing whether the log follows another one
  * @param openSessions number of writer sessions
  * @param followed the last entry that came from a primary
- * @param timers the pending timers
  */
 public record StateFacts(
         LogVersions versions,
@@ -33,8 +31,7 @@ public record StateFacts(
         Listing objects,
         Standing standing,
         int openSessions,
-        Followed followed,
-        StoredTimers.Summary timers) {
+        Followed followed) {
     /** An entry whose checksum is stored with the state, and so is known when the log no longer has it; 0 if it is not known. */
     public record Followed(Lsn lsn, int checksum) {
         static Followed of(ReplicaStateMachine replica) {
@@ -54,8 +51,7 @@ public record StateFacts(
                 replica.objects(),
                 replica.standing(),
                 replica.openSessions(),
-                Followed.of(replica),
-                replica.timers());
+                Followed.of(replica));
     }
 
     /** While nothing is open yet. */
@@ -68,7 +64,6 @@ public record StateFacts(
                 Listing.EMPTY,
                 standing,
                 0,
-                new Followed(Lsn.ZERO, 0),
-                StoredTimers.Summary.NONE);
+                new Followed(Lsn.ZERO, 0));
     }
 }

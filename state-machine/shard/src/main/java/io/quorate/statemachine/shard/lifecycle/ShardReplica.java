@@ -123,7 +123,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         this.agreement = new VersionAgreement(context);
         this.gate = shared.gates().apply(this);
         this.timers = new TimerFiring(context, appends, this::leadership);
-        metrics.gauge("timers", () -> state.facts().timers().pending());
+        metrics.gauge("timers", () -> state.timers().pending());
     }
 
     /** Returns a token while this replica is a primary's leader that may take writes. */

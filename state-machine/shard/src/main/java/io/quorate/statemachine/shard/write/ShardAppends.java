@@ -276,7 +276,7 @@ public final class ShardAppends {
             return false;
         }
         boolean followsEntries = records.size() > 1 || batcher.inFlight() > 0;
-        return shard.state().facts().timers().pending() > 0
+        return shard.state().timers().pending() > 0
                 || followsEntries && records.stream().anyMatch(record -> record.kind() == EntryKind.PROMOTE);
     }
 

@@ -58,7 +58,7 @@ public final class TimerFiring {
 
     /** Starts a round if one is due. It does not block. */
     public void tick(long nowNanos) {
-        StoredTimers.Summary timers = shard.state().facts().timers();
+        StoredTimers.Summary timers = shard.state().timers();
         Optional<FencingToken> token = timers.pending() == 0 ? Optional.empty() : leadership.get();
         if (token.isEmpty()) {
             problem = Optional.empty();

@@ -1,10 +1,10 @@
-package io.quorate.statemachine.shard.apply;
+package io.quorate.wal.apply;
 
-import io.quorate.statemachine.store.Position;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.FollowedLog.Standing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ public final class ReplicaFeed {
 
     // Guarded by this.
     private long published;
-    private Optional<StateFacts> facts = Optional.empty();
+    private Optional<Standing> lastStanding = Optional.empty();
 
     /** Sets a thread-safe list, to which the host adds the sinks. */
     public void connect(List<Sink> ofShard) {
@@ -48,7 +48,8 @@ public final class ReplicaFeed {
         return appliedEpoch;
     }
 
-    void record(LogEntry entry, ApplyResult result) {
+    /** Keeps an entry until the store has it. */
+    public void record(LogEntry entry, ApplyResult result) {
         if (hasSinks()) {
             unpublished.add(new Applied(entry, result));
         } else {
@@ -57,18 +58,17 @@ public final class ReplicaFeed {
     }
 
     /** Notes that the state has reached an LSN without entries that could be passed on. */
-    void jumpedTo(Lsn lsn) {
+    public void jumpedTo(Lsn lsn) {
         unpublished.clear();
         unrecordedUpTo = lsn.value();
     }
 
     /** Passes on what the store holds. Later entries belong to a batch that failed. */
-    synchronized void publish(Position position, StateFacts now) {
-        Lsn lsn = position.lsn();
-        appliedEpoch = position.term();
+    public synchronized void publish(Lsn lsn, long epoch, Standing now) {
+        appliedEpoch = epoch;
         long after = Math.min(lsn.value(), Math.max(published, unrecordedUpTo));
         published = lsn.value();
-        facts = Optional.of(now);
+        lastStanding = Optional.of(now);
         for (Sink sink : sinks) {
             sink.applied(this, after, unpublished, published);
         }
@@ -77,7 +77,7 @@ public final class ReplicaFeed {
 
     /** Reports the leadership, once the entries up to the start of its timeline were passed on. Any thread may call this. */
     public synchronized void leads(Optional<FencingToken> token) {
-        facts.map(StateFacts::standing)
+        lastStanding
                 .filter(standing -> !standing.copying())
                 .ifPresent(standing -> sinks.forEach(sink -> {
                     sink.applied(this, published, List.of(), published);
