@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** Runs a node, and answers each line of its input. */
@@ -27,6 +28,7 @@ public final class BankService {
                 .bootstrap(List.of(args[2].split(",")))
                 .initialShard("accounts", "bank")
                 .start()) {
+            node.awaitFormed(Duration.ofHours(1));
             ShardClient accounts = node.client().shard(new ShardId("accounts"));
             new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
                     .lines()
