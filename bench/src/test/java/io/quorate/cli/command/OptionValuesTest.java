@@ -95,6 +95,7 @@ class OptionValuesTest {
             Map.entry("--operation", List.of("get", "")),
             Map.entry("--into", NAMES),
             Map.entry("--compress", List.of("gzip", "")),
+            Map.entry("--files", List.of("/no/such/directory", "pom.xml")),
             Map.entry("--save", FILES_TO_WRITE),
             Map.entry("--flush", TIMES_ABOVE_ZERO),
             Map.entry("--state-every", List.of("soon", "99999999h", "")),

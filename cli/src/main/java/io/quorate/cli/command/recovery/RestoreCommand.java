@@ -21,6 +21,7 @@ import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,6 +75,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     @Option(
             names = "--application",
             paramLabel = "NAME",
+            converter = Converters.Text.class,
             description = "The application that opens --files. Default: none.")
     private String application;
 
@@ -142,6 +144,9 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     }
 
     private Restored restoreFiles() {
+        if (files != null && (files.toString().isEmpty() || !Files.isDirectory(files))) {
+            throw new CommandFailure(ExitCode.USAGE, "--files: '" + files + "' is not a directory");
+        }
         if (files == null || application == null || place != null || snapshot != null || lsn != null || time != null) {
             throw new CommandFailure(
                     ExitCode.USAGE,
