@@ -24,8 +24,6 @@ import java.util.Optional;
  *     which often lies in memory, where fsync costs nothing
  * @param keepFiles whether data and logs of the servers stay
  * @param serverJvmArgs options of each server JVM
- * @param jsonFile where the JSON object goes, replacing what is there; empty for nowhere
- * @param htmlFile where the page goes, likewise
  */
 public record BenchOptions(
         SystemUnderTest subject,
@@ -36,9 +34,7 @@ public record BenchOptions(
         MeasurementPlan plan,
         Path directory,
         boolean keepFiles,
-        List<String> serverJvmArgs,
-        Optional<Path> jsonFile,
-        Optional<Path> htmlFile) {
+        List<String> serverJvmArgs) {
     private static final int MAX_ROUNDS = 1000;
 
     public BenchOptions {

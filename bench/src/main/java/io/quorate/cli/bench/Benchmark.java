@@ -18,11 +18,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Runs a benchmark as its options say and writes its reports. */
+/** Runs a benchmark as its options say. */
 public final class Benchmark {
     private final BenchOptions options;
     private final Consumer<String> progress;
@@ -33,23 +32,29 @@ public final class Benchmark {
         this.progress = progress;
     }
 
-    /** What was measured, and the same as text for people and as one JSON object. */
-    public record Outcome(Comparison comparison, String text, String json) {}
+    /** What was measured, and the same as text, JSON and HTML. */
+    public record Outcome(Comparison comparison, ReportHeader header) {
+        public String text() {
+            return TextReport.of(comparison, header);
+        }
+
+        public String json() {
+            return JsonReport.of(comparison, header).toString();
+        }
+
+        public String html() {
+            return HtmlReport.of(comparison, header);
+        }
+    }
 
     /**
-     * Measures everything, writes the files asked for, and leaves nothing running.
+     * Measures everything, and leaves nothing running.
      *
-     * @throws IOException when a server cannot be started or a file cannot be written
+     * @throws IOException when a server cannot be started
      */
     public Outcome run() throws IOException, InterruptedException {
-        for (Optional<Path> file : List.of(options.jsonFile(), options.htmlFile())) {
-            if (file.isPresent()
-                    && !Files.isDirectory(file.get().toAbsolutePath().getParent())) {
-                throw new IOException("no directory for the report " + file.get());
-            }
-        }
         ReportHeader header = header();
-        return report(Comparison.of(measure()), header);
+        return new Outcome(Comparison.of(measure()), header);
     }
 
     private List<RunResult> measure() throws IOException, InterruptedException {
@@ -71,17 +76,6 @@ public final class Benchmark {
             lines.ended(result);
             return result;
         });
-    }
-
-    private Outcome report(Comparison comparison, ReportHeader header) throws IOException {
-        String json = JsonReport.of(comparison, header).toString();
-        if (options.jsonFile().isPresent()) {
-            Files.writeString(options.jsonFile().get(), json + "\n");
-        }
-        if (options.htmlFile().isPresent()) {
-            Files.writeString(options.htmlFile().get(), HtmlReport.of(comparison, header));
-        }
-        return new Outcome(comparison, TextReport.of(comparison, header), json);
     }
 
     /** Describes the file system of a directory. */

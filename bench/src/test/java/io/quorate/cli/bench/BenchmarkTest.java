@@ -1,7 +1,6 @@
 package io.quorate.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,7 +13,6 @@ import io.quorate.cli.bench.measure.MeasurementPlan;
 import io.quorate.cli.bench.measure.Role;
 import io.quorate.cli.bench.measure.SteadyRule;
 import io.quorate.cli.bench.system.SystemUnderTest;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,28 +37,15 @@ class BenchmarkTest {
 
     private final InMemorySystem system = new InMemorySystem();
 
-    private BenchOptions options(SystemUnderTest subject, Optional<Workload> baseline, Path json) {
-        return new BenchOptions(
-                subject,
-                List.of(),
-                WORKLOAD,
-                baseline,
-                2,
-                SHORT,
-                temp,
-                false,
-                List.of("-Xmx1g"),
-                Optional.of(json),
-                Optional.of(temp.resolve("out.html")));
+    private BenchOptions options(SystemUnderTest subject, Optional<Workload> baseline) {
+        return new BenchOptions(subject, List.of(), WORKLOAD, baseline, 2, SHORT, temp, false, List.of("-Xmx1g"));
     }
 
     @Test
     void everyRoundStartsConnectsAndStopsTheSystemAndTheReportsAreWritten() throws Exception {
         List<String> progress = new ArrayList<>();
-        Path json = Files.writeString(
-                temp.resolve("out.json"), "an older report that is longer than the new one? no matter");
 
-        Benchmark.Outcome outcome = new Benchmark(options(system, Optional.empty(), json), progress::add).run();
+        Benchmark.Outcome outcome = new Benchmark(options(system, Optional.empty()), progress::add).run();
 
         assertThat(system.events)
                 .containsExactly(
@@ -76,11 +61,11 @@ class BenchmarkTest {
                         "close 0",
                         "close 1",
                         "stop");
-        JsonNode report = JsonMapper.builder().build().readTree(json.toFile());
+        JsonNode report = JsonMapper.builder().build().readTree(outcome.json());
         assertThat(report.get("appendsPerSecond").asDouble()).isPositive();
         assertThat(report.get("errors").asLong()).isZero();
         assertThat(report.get("runs").size()).isEqualTo(2);
-        assertThat(temp.resolve("out.html")).content().contains("</html>");
+        assertThat(outcome.html()).contains("</html>");
         assertThat(outcome.text()).contains("in-memory median");
         assertThat(outcome.comparison().subject().errorCount()).isZero();
         assertThat(progress).anyMatch(l -> l.startsWith("[1/2] in-memory 1: starting"));
@@ -90,21 +75,10 @@ class BenchmarkTest {
     }
 
     @Test
-    void reportThatCannotBeWrittenIsRefusedBeforeAnythingRuns() {
-        Path nowhere = temp.resolve("missing").resolve("out.json");
-
-        assertThatIOException()
-                .isThrownBy(() -> new Benchmark(options(system, Optional.empty(), nowhere), line -> {}).run())
-                .withMessageContaining(nowhere.toString());
-        assertThat(system.events).isEmpty();
-    }
-
-    @Test
     void baselineIsBareRatisTwiceAfterTheSubjectWithItsOwnShapeOfTheLoad() {
         Workload packed = Workload.closedAppends(2, 1, 256).packed(128);
 
-        List<Contender> contenders =
-                options(system, Optional.of(packed), temp.resolve("out.json")).contenders();
+        List<Contender> contenders = options(system, Optional.of(packed)).contenders();
 
         assertThat(contenders)
                 .extracting(c ->
@@ -114,8 +88,8 @@ class BenchmarkTest {
 
     @Test
     void bareRatisAsTheSubjectIsNotItsOwnBaseline() {
-        List<Contender> contenders = options(BenchSystems.tuned(), Optional.of(WORKLOAD), temp.resolve("out.json"))
-                .contenders();
+        List<Contender> contenders =
+                options(BenchSystems.tuned(), Optional.of(WORKLOAD)).contenders();
 
         assertThat(contenders).extracting(Contender::role).containsExactly(Role.TUNED, Role.BASELINE);
     }
@@ -124,7 +98,7 @@ class BenchmarkTest {
     void unknownSystemsAndUnlikeComparisonsAreRefused() {
         Workload reads = new Workload(OperationKind.READ, LoadMode.CLOSED, 1, 1, 1, 256, 1, 0);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> options(system, Optional.of(reads), temp.resolve("out.json")))
+                .isThrownBy(() -> options(system, Optional.of(reads)))
                 .withMessageContaining("read");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> BenchSystems.named("etcd"))

@@ -9,7 +9,6 @@ import io.quorate.cli.demo.Demo;
 import io.quorate.cli.demo.DemoInputs;
 import io.quorate.cli.demo.DemoReport;
 import io.quorate.cli.demo.GossipDemo;
-import io.quorate.cli.process.ProcessCluster;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,21 +73,15 @@ final class DemoCommand implements Callable<Integer> {
     private DemoTimeout timeout;
 
     @Override
-    public Integer call() throws IOException {
-        try {
-            place.check();
-            if (engine.consensus().isMultiMaster()) {
-                return gossip();
-            }
-            Demo demo = new Demo(entries(), engine.consensus(), timeout.watch(output));
-            ProcessCluster processes = place.open();
-            DemoReport report = demo.run(processes, place.kept(processes));
-            output.print(report, text(report));
-            return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure(ExitCode.FAILED, "interrupted", e);
+    public Integer call() throws IOException, InterruptedException {
+        place.check();
+        if (engine.consensus().isMultiMaster()) {
+            return gossip();
         }
+        Demo demo = new Demo(entries(), engine.consensus(), timeout.watch(output));
+        DemoReport report = place.run(demo);
+        output.print(report, text(report));
+        return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
     }
 
     private int gossip() throws IOException, InterruptedException {
@@ -96,8 +89,7 @@ final class DemoCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--input and --coding do not go with --consensus gossip");
         }
 
-        ProcessCluster processes = place.open();
-        GossipDemo.Report report = new GossipDemo(timeout.watch(output)).run(processes, place.kept(processes));
+        GossipDemo.Report report = place.run(new GossipDemo(timeout.watch(output)));
         output.print(report, report.text());
         return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
     }

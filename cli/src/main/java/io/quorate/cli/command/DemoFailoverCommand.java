@@ -5,7 +5,6 @@ import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.demo.FailoverDemo;
-import io.quorate.cli.process.ProcessCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,9 +42,7 @@ final class DemoFailoverCommand implements Callable<Integer> {
             throw new CommandFailure(
                     ExitCode.USAGE, "--consensus: a gossip shard has no leader to kill; use raft or paxos");
         }
-        ProcessCluster processes = place.open();
-        FailoverDemo.Result result =
-                new FailoverDemo(engine.consensus(), timeout.watch(output)).run(processes, place.kept(processes));
+        FailoverDemo.Result result = place.run(new FailoverDemo(engine.consensus(), timeout.watch(output)));
         output.print(result, text(result));
         return (result.equal() ? ExitCode.OK : ExitCode.FAILED).status();
     }

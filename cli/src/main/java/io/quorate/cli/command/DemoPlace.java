@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.demo.LimitedRun;
 import io.quorate.cli.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,5 +49,10 @@ final class DemoPlace {
                 throw new ParameterException(spec.commandLine(), "--directory: " + directory + " is not empty");
             }
         }
+    }
+
+    <R> R run(LimitedRun<R> demo) throws IOException, InterruptedException {
+        ProcessCluster processes = open();
+        return demo.run(processes, kept(processes));
     }
 }

@@ -1,13 +1,11 @@
 package io.quorate.cli.command;
 
 import io.quorate.cli.command.support.Amount;
-import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.demo.RaidDemo;
 import io.quorate.cli.demo.RaidReport;
-import io.quorate.cli.process.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -49,19 +47,13 @@ final class DemoRaidCommand implements Callable<Integer> {
     private DemoTimeout timeout;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         place.check();
         Path file = input != null ? input : Path.of(System.getProperty("java.home"), "lib", "modules");
         Converters.readable(spec, "--input", file);
-        try {
-            ProcessCluster processes = place.open();
-            RaidReport report = new RaidDemo(file, timeout.watch(output)).run(processes, place.kept(processes));
-            output.print(report, text(report));
-            return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure(ExitCode.FAILED, "interrupted", e);
-        }
+        RaidReport report = place.run(new RaidDemo(file, timeout.watch(output)));
+        output.print(report, text(report));
+        return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();
     }
 
     private static String text(RaidReport report) {

@@ -1,27 +1,25 @@
 package io.quorate.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.local.LogCheck;
 import io.quorate.cli.local.LogFeed;
 import io.quorate.cli.local.NodeProcesses;
-import io.quorate.cli.process.ProcessCluster;
-import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.cli.process.TrialJvm;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -32,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Runs the demonstration: founds a cluster of three processes, feeds it, kills the leader with -9 in the middle and starts it again,
  * adds a fourth peer, removes one, and compares. Every step happens while entries are being fed. It ends by itself, whatever hangs.
  */
-public final class Demo {
+public final class Demo extends LimitedRun<DemoReport> {
     private static final Logger log = LoggerFactory.getLogger(Demo.class);
     static final ShardId SHARD = new ShardId("demo");
     private static final int NODES = 4;
@@ -45,47 +43,30 @@ public final class Demo {
 
     private final List<Bytes> entries;
     private final Consensus consensus;
-    private final DemoProgress progress;
 
     private volatile Map<Integer, Lsn> acknowledged = Map.of();
 
     /** @param entries what to feed, at least one */
     public Demo(List<Bytes> entries, Consensus consensus, DemoProgress progress) {
+        super(NODES, progress);
         if (entries.isEmpty()) {
             throw new IllegalArgumentException("nothing to feed: the input is empty");
         }
         this.entries = List.copyOf(entries);
         this.consensus = consensus;
-        this.progress = progress;
     }
 
-    /**
-     * Runs it in a directory of its own; nothing of it runs when this returns or throws.
-     *
-     * @param kept where the report says that the nodes' files stay; empty if they are removed
-     * @throws ProcessFailedException if a node ended or did not start, or the limit has passed; says at what
-     */
-    public DemoReport run(ProcessCluster processes, Optional<String> kept) throws IOException, InterruptedException {
-        progress.follow(() -> acknowledged.size() + " of " + entries.size() + " entries acknowledged");
-        return LimitedRun.of(processes, progress, () -> steps(processes, progress.timeout(), kept));
-    }
-
-    private DemoReport steps(ProcessCluster processes, Duration patience, Optional<String> kept)
+    @Override
+    DemoReport steps(NodeProcesses cluster, ClusterAdmin admin, Optional<String> kept)
             throws IOException, InterruptedException {
-        try (NodeProcesses cluster = new NodeProcesses(processes, NODES, JVM_ARGS, "");
-                ClusterAdmin admin =
-                        new ClusterAdmin(cluster.addresses(3), Optional.empty(), patience, progress::detail)) {
-            NodeModules.calls(admin).followProgress();
-            progress.step("starting three nodes at " + cluster.addresses(3));
-            cluster.launchAll(NODES - 1);
-            admin.init(3);
-            admin.createShard(SHARD, "log", List.of(), 3, consensus);
-            cluster.launch(NODES);
-            ClientConfig config =
-                    ClientConfig.of(cluster.addresses(3).toArray(String[]::new)).withTimeout(patience);
-            try (QuorateClient client = QuorateClient.create(config)) {
-                return feed(cluster, admin, new LogFeed(client.shard(SHARD), entries), kept);
-            }
+        progress.follow(() -> acknowledged.size() + " of " + entries.size() + " entries acknowledged");
+        progress.step("starting three nodes at " + cluster.addresses(3));
+        cluster.launchAll(NODES - 1);
+        admin.init(3);
+        admin.typed().createShard(SHARD, "log", List.of(), 3, consensus);
+        cluster.launch(NODES);
+        try (QuorateClient client = cluster.client(3, progress.timeout())) {
+            return feed(cluster, admin, new LogFeed(client.shard(SHARD), entries), kept);
         }
     }
 
@@ -95,7 +76,7 @@ public final class Demo {
         int quarter = Math.max(1, entries.size() / 4);
         progress.step("feeding " + entries.size() + " entries");
         feed.feedTo(quarter);
-        String leader = nodeOf(admin.leader(SHARD));
+        String leader = admin.typed().leader(SHARD).node().value();
         int number = NodeProcesses.number(leader);
         progress.step("killing the leader, " + leader + ", with -9");
         CompletableFuture<Void> fed = beside(() -> feed.feedTo(Math.min(2 * quarter, entries.size())));
@@ -150,27 +131,26 @@ public final class Demo {
 
     /** Reads what each voter of the shard holds. */
     static List<DemoReport.Voter> voters(ClusterAdmin admin, LogCheck check, DemoProgress progress) {
-        List<JsonNode> members = new ArrayList<>();
-        admin.leader(SHARD).path("peers").forEach(members::add);
+
         List<DemoReport.Voter> voters = new ArrayList<>();
-        for (JsonNode member : members) {
-            if (member.path("role").asText().equals("VOTER")) {
-                String node = member.path("id").asText().split("\\.")[0];
-                String address = member.path("address").asText();
+        for (Peer member : admin.typed().leader(SHARD).peers()) {
+            if (member.role() == Role.VOTER) {
+                String node = member.id().node().value();
+                String address = member.address();
                 LogCheck.Held held =
                         check.check(address, read -> progress.detail("read " + read + " entries of " + node));
                 voters.add(new DemoReport.Voter(node, 0, "", held.entries(), held.found()));
             }
         }
-        return DemoReport.atOneLsn(() -> withDigests(voters, admin.digests(SHARD)));
+        return DemoReport.atOneLsn(() -> withDigests(voters, digests(admin)));
     }
 
-    private static List<DemoReport.Voter> withDigests(List<DemoReport.Voter> voters, Map<String, JsonNode> digests) {
+    private static List<DemoReport.Voter> withDigests(List<DemoReport.Voter> voters, Map<String, Digest> digests) {
         return voters.stream()
                 .map(voter -> new DemoReport.Voter(
                         voter.node(),
-                        digests.get(voter.node()).path("lsn").asLong(),
-                        digests.get(voter.node()).path("sha256").asText(),
+                        digests.get(voter.node()).lsn().value(),
+                        digests.get(voter.node()).sha256(),
                         voter.entries(),
                         voter.found()))
                 .toList();
@@ -194,7 +174,12 @@ public final class Demo {
                 kept.orElse(null));
     }
 
-    private static String nodeOf(JsonNode leader) {
-        return leader.path("self").asText().split("\\.")[0];
+    /** By node. A replica that did not answer has an empty digest. */
+    static Map<String, Digest> digests(ClusterAdmin admin) {
+        Digest none = new Digest(Lsn.ZERO, 0, "", 0);
+        Map<String, Digest> digests = new TreeMap<>();
+        var results = admin.typed().digests(SHARD);
+        results.forEach((node, result) -> digests.put(node, result.reply().orElse(none)));
+        return digests;
     }
 }

@@ -4,16 +4,12 @@ import io.quorate.cli.local.BackgroundFeed;
 import io.quorate.cli.local.LogFeed;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ChildProcess;
-import io.quorate.cli.process.ProcessCluster;
 import io.quorate.failover.FailoverAdmin;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -24,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Kills a shard's leader under load, and then only watches while the cluster replaces it with a spare. */
-public final class FailoverDemo {
+public final class FailoverDemo extends LimitedRun<FailoverDemo.Result> {
 
     private static final ShardId SHARD = Demo.SHARD;
     private static final int VOTERS = 3;
@@ -51,44 +47,32 @@ public final class FailoverDemo {
             String directory) {}
 
     private final Consensus consensus;
-    private final DemoProgress progress;
 
     /** @param consensus an engine with a leader */
     public FailoverDemo(Consensus consensus, DemoProgress progress) {
+        super(SPARE, progress);
         this.consensus = consensus;
-        this.progress = progress;
     }
 
-    /** As {@link Demo#run}. */
-    public Result run(ProcessCluster processes, Optional<String> kept) throws IOException, InterruptedException {
-        return LimitedRun.of(processes, progress, () -> steps(processes, progress.timeout(), kept));
-    }
-
-    private Result steps(ProcessCluster processes, Duration timeout, Optional<String> kept)
+    @Override
+    Result steps(NodeProcesses nodes, ClusterAdmin admin, Optional<String> kept)
             throws IOException, InterruptedException {
-        try (NodeProcesses nodes = new NodeProcesses(processes, SPARE, Demo.JVM_ARGS, "");
-                ClusterAdmin admin =
-                        new ClusterAdmin(nodes.addresses(VOTERS), Optional.empty(), timeout, progress::detail)) {
-            NodeModules.calls(admin).followProgress();
-            progress.step("starting three voters and a spare");
-            nodes.found(admin, VOTERS, SPARE);
-            admin.createShard(SHARD, "log", NodeProcesses.ids(1, VOTERS), VOTERS, consensus);
-            ClientConfig config = ClientConfig.of(nodes.addresses(VOTERS).toArray(String[]::new))
-                    .withTimeout(timeout);
-            try (QuorateClient client = QuorateClient.create(config);
-                    BackgroundFeed feed = new BackgroundFeed(client, SHARD, BATCH)) {
-                progress.step("appending entries; a node is replaced " + REPLACE_AFTER.toSeconds()
-                        + " s after it has failed");
-                feed.awaitMore(10 * BATCH);
-                FailoverAdmin.of(admin).enable(REPLACE_AFTER);
-                return killAndWatch(nodes, admin, feed, kept);
-            }
+        progress.step("starting three voters and a spare");
+        nodes.found(admin, VOTERS, SPARE);
+        admin.typed().createShard(SHARD, "log", NodeProcesses.ids(1, VOTERS), VOTERS, consensus);
+        try (QuorateClient client = nodes.client(VOTERS, progress.timeout());
+                BackgroundFeed feed = new BackgroundFeed(client, SHARD, BATCH)) {
+            progress.step(
+                    "appending entries; a node is replaced " + REPLACE_AFTER.toSeconds() + " s after it has failed");
+            feed.awaitMore(10 * BATCH);
+            FailoverAdmin.of(admin).enable(REPLACE_AFTER);
+            return killAndWatch(nodes, admin, feed, kept);
         }
     }
 
     private Result killAndWatch(NodeProcesses nodes, ClusterAdmin admin, BackgroundFeed feed, Optional<String> kept)
             throws InterruptedException {
-        NodeId leader = PeerId.parse(admin.leader(SHARD).path("self").asText()).node();
+        NodeId leader = admin.typed().leader(SHARD).node();
         progress.step("killing the leader, " + leader + ", with -9");
         ChildProcess process = nodes.process(NodeProcesses.number(leader.value()));
         long killedAt = System.nanoTime();

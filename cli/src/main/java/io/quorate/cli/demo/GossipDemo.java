@@ -1,17 +1,15 @@
 package io.quorate.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.local.ReplicaReads;
-import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -41,9 +39,9 @@ import java.util.stream.IntStream;
  * Demonstrates a multi-master shard on five processes. All are written to at once; one is cut off and takes writes alone; another loses
  * its disk and is replaced; and in the end all must hold every acknowledged write. Used once.
  */
-public final class GossipDemo {
+public final class GossipDemo extends LimitedRun<GossipDemo.Report> {
 
-    private static final ShardId SHARD = new ShardId("demo");
+    private static final ShardId SHARD = Demo.SHARD;
     private static final int NODES = 5;
     private static final int WIPED = 4;
     private static final int CUT_OFF = 5;
@@ -52,7 +50,6 @@ public final class GossipDemo {
     private static final Bytes COUNTER = Bytes.utf8("counter");
     private static final Bytes CONTESTED = Bytes.utf8("contested");
 
-    private final DemoProgress progress;
     private final Set<Bytes> acknowledged = ConcurrentHashMap.newKeySet();
     private final Map<String, Integer> taken = new ConcurrentHashMap<>();
     private final AtomicLong increments = new AtomicLong();
@@ -102,40 +99,31 @@ public final class GossipDemo {
 
     /** @param progress receives a line for each step */
     public GossipDemo(DemoProgress progress) {
-        this.progress = progress;
+        super(NODES, progress);
     }
 
-    /** Runs it, as {@link Demo#run} does. */
-    public Report run(ProcessCluster processes, Optional<String> kept) throws IOException, InterruptedException {
-        progress.follow(() -> acknowledged.size() + " puts acknowledged");
-        return LimitedRun.of(processes, progress, () -> steps(processes, progress.timeout(), kept));
-    }
-
-    private Report steps(ProcessCluster processes, Duration timeout, Optional<String> kept)
+    @Override
+    Report steps(NodeProcesses nodes, ClusterAdmin admin, Optional<String> kept)
             throws IOException, InterruptedException {
-        try (NodeProcesses nodes = new NodeProcesses(processes, NODES, Demo.JVM_ARGS, "");
-                ClusterAdmin admin =
-                        new ClusterAdmin(nodes.addresses(3), Optional.empty(), timeout, progress::detail)) {
-            NodeModules.calls(admin).followProgress();
-            progress.step("starting five nodes at " + nodes.addresses(NODES));
-            nodes.found(admin, 3, NODES);
-            admin.createShard(SHARD, "kv", List.of(), NODES, Consensus.GOSSIP);
-            progress.step("writing to all five at once");
-            write(nodes, 1, NODES, timeout);
-            cutOff(nodes, timeout);
+        progress.follow(() -> acknowledged.size() + " puts acknowledged");
+        progress.step("starting five nodes at " + nodes.addresses(NODES));
+        nodes.found(admin, 3, NODES);
+        admin.typed().createShard(SHARD, "kv", List.of(), NODES, Consensus.GOSSIP);
+        progress.step("writing to all five at once");
+        write(nodes, 1, NODES, progress.timeout());
+        cutOff(nodes, progress.timeout());
 
-            progress.step("killing n4 with -9, deleting its disk, and adding it again");
-            nodes.kill(WIPED);
-            DurableFiles.deleteTree(nodes.dataDirectory(WIPED));
-            nodes.restart(WIPED);
-            admin.removePeer(SHARD, new NodeId(NodeProcesses.name(WIPED)));
-            nodes.awaitListening(WIPED);
-            admin.addPeer(SHARD, nodes.address(WIPED), true);
-            progress.step("writing to all five at once");
-            write(nodes, 1, NODES, timeout);
-            progress.step("waiting for the replicas to converge");
-            return compare(nodes, admin, kept);
-        }
+        progress.step("killing n4 with -9, deleting its disk, and adding it again");
+        nodes.kill(WIPED);
+        DurableFiles.deleteTree(nodes.dataDirectory(WIPED));
+        nodes.restart(WIPED);
+        admin.removePeer(SHARD, new NodeId(NodeProcesses.name(WIPED)));
+        nodes.awaitListening(WIPED);
+        admin.addPeer(SHARD, nodes.address(WIPED), true);
+        progress.step("writing to all five at once");
+        write(nodes, 1, NODES, progress.timeout());
+        progress.step("waiting for the replicas to converge");
+        return compare(nodes, admin, kept);
     }
 
     /** The two sides of the partition take turns, so that neither can reach the other while it is written to. */
@@ -193,18 +181,14 @@ public final class GossipDemo {
     }
 
     private Report compare(NodeProcesses nodes, ClusterAdmin admin, Optional<String> kept) throws InterruptedException {
-        Map<String, JsonNode> digests = admin.digests(SHARD);
+        Map<String, Digest> digests = Demo.digests(admin);
         while (digests.size() < NODES
-                || digests.values().stream()
-                                .map(digest -> digest.path("sha256").asText())
-                                .distinct()
-                                .count()
-                        > 1) {
+                || digests.values().stream().map(Digest::sha256).distinct().count() > 1) {
             LockSupport.parkNanos(POLL_NANOS);
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            digests = admin.digests(SHARD);
+            digests = Demo.digests(admin);
         }
         List<Replica> replicas = new ArrayList<>();
         for (int node = 1; node <= NODES; node++) {
@@ -222,7 +206,7 @@ public final class GossipDemo {
                     taken.getOrDefault(name, 0),
                     (int) found,
                     counter,
-                    digests.get(name).path("sha256").asText()));
+                    digests.get(name).sha256()));
         }
         boolean equal = replicas.stream()
                 .allMatch(replica -> replica.found() == acknowledged.size()

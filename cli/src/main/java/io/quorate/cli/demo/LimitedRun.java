@@ -1,11 +1,14 @@
 package io.quorate.cli.demo;
 
+import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -16,28 +19,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs a demonstration on a thread of its own, until its {@link DemoProgress} gives up, and ends its processes whatever came of it. */
-final class LimitedRun {
+public abstract class LimitedRun<R> {
     private static final Logger log = LoggerFactory.getLogger(LimitedRun.class);
     /** How long what was broken off may take to notice it, before its processes are killed under it. */
     private static final Duration UNWIND = Duration.ofSeconds(3);
 
     private static final long CHECK_MILLIS = 100;
 
-    private LimitedRun() {}
+    final DemoProgress progress;
+    private final int nodeCount;
+
+    LimitedRun(int nodeCount, DemoProgress progress) {
+        this.nodeCount = nodeCount;
+        this.progress = progress;
+    }
+
+    /** Does the demonstration. No node runs yet, and the admin knows the first three. */
+    abstract R steps(NodeProcesses nodes, ClusterAdmin admin, Optional<String> kept)
+            throws IOException, InterruptedException;
 
     /**
-     * Runs it.
+     * Runs it in a directory of its own; nothing of it runs when this returns or throws.
      *
+     * @param kept where the report says that the nodes' files stay; empty if they are removed
      * @throws ProcessFailedException if a node ended or did not start, or the limit has passed; says at what
      */
-    static <T> T of(ProcessCluster processes, DemoProgress watch, Callable<T> steps)
-            throws IOException, InterruptedException {
+    public final R run(ProcessCluster processes, Optional<String> kept) throws IOException, InterruptedException {
         ExecutorService worker = Executors.newSingleThreadExecutor(DaemonThreads.named("demo"));
-        watch.start();
-        Future<T> result = worker.submit(steps);
+        progress.start();
+        Future<R> result = worker.submit(() -> {
+            try (NodeProcesses nodes = new NodeProcesses(processes, nodeCount, Demo.JVM_ARGS, "");
+                    ClusterAdmin admin = nodes.admin(3, progress.timeout(), progress::detail)) {
+                NodeModules.calls(admin).followProgress();
+                return steps(nodes, admin, kept);
+            }
+        });
         try (processes) {
             try {
-                return await(result, watch);
+                return await(result, progress);
             } finally {
                 worker.shutdownNow();
                 if (!worker.awaitTermination(UNWIND.toMillis(), TimeUnit.MILLISECONDS)) {

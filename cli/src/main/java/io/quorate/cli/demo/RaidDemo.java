@@ -1,11 +1,9 @@
 package io.quorate.cli.demo;
 
 import io.quorate.cli.local.NodeProcesses;
-import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.text.CountedStreams;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
-import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
@@ -21,7 +19,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +28,7 @@ import java.util.stream.Stream;
  * Runs the demonstration of striped files: six processes, a file striped over them, two of them killed and their disks erased, the file read
  * all the same, what was lost rebuilt on two spares, and everything checked. It ends by itself, whatever hangs.
  */
-public final class RaidDemo {
+public final class RaidDemo extends LimitedRun<RaidReport> {
 
     private static final ShardId SHARD = new ShardId("demo");
     private static final StripeForm FORM = new StripeForm(Redundancy.parse("raid6:4+2"), 1 << 20);
@@ -40,65 +37,49 @@ public final class RaidDemo {
     private static final List<Integer> SPARES = List.of(7, 8);
 
     private final Path file;
-    private final DemoProgress progress;
 
     public RaidDemo(Path file, DemoProgress progress) {
+        super(NODES + SPARES.size(), progress);
         this.file = file;
-        this.progress = progress;
     }
 
-    /** As {@link Demo#run}. */
-    public RaidReport run(ProcessCluster processes, Optional<String> kept) throws IOException, InterruptedException {
-        return LimitedRun.of(processes, progress, () -> steps(processes, progress.timeout(), kept));
-    }
-
-    private RaidReport steps(ProcessCluster processes, Duration patience, Optional<String> kept)
+    @Override
+    RaidReport steps(NodeProcesses cluster, ClusterAdmin admin, Optional<String> kept)
             throws IOException, InterruptedException {
-        int all = NODES + SPARES.size();
-        try (NodeProcesses cluster = new NodeProcesses(processes, all, Demo.JVM_ARGS, "");
-                ClusterAdmin admin =
-                        new ClusterAdmin(cluster.addresses(3), Optional.empty(), patience, progress::detail)) {
-            NodeModules.calls(admin).followProgress();
-            progress.step("starting six nodes");
-            cluster.launchAll(NODES);
-            admin.init(3);
-            for (int node = 4; node <= NODES; node++) {
-                admin.addNode(cluster.address(node));
-            }
-            admin.createShard(
-                    SHARD, "log", Stream.of("n1", "n2", "n3").map(NodeId::new).toList(), 3);
-            progress.step("striping " + Files.size(file) + " bytes as " + FORM.redundancy());
-            StripedObject object;
-            try (ClusterObjects objects = admin.objects(SHARD);
-                    InputStream content = open()) {
-                object = objects.store().write(new NewObject("file", FORM, Optional.empty()), content);
-            }
-            progress.step("killing " + String.join(" and ", names(KILLED)) + " with -9, and erasing their disks");
-            for (int node : KILLED) {
-                cluster.kill(node);
-                DurableFiles.deleteTree(dataOf(processes, node));
-            }
-            progress.step("reading the file without them");
-            boolean readWithoutThem;
-            try (ClusterObjects objects = admin.objects(SHARD)) {
-                readWithoutThem = isEqual(objects.store(), object);
-            }
-            progress.step("starting two spares, " + String.join(" and ", names(SPARES)));
-            for (int node : SPARES) {
-                cluster.launch(node);
-            }
-            for (int node : SPARES) {
-                cluster.awaitListening(node);
-                admin.addNode(cluster.address(node));
-            }
-            try (ClusterObjects objects = admin.objects(SHARD)) {
-                return rebuild(objects.store(), processes, readWithoutThem, kept);
-            }
+        progress.step("starting six nodes");
+        cluster.found(admin, 3, NODES);
+        admin.typed().createShard(SHARD, "log", NodeProcesses.ids(1, 3), 3);
+        progress.step("striping " + Files.size(file) + " bytes as " + FORM.redundancy());
+        StripedObject object;
+        try (ClusterObjects objects = admin.objects(SHARD);
+                InputStream content = open()) {
+            object = objects.store().write(new NewObject("file", FORM, Optional.empty()), content);
+        }
+        progress.step("killing " + String.join(" and ", names(KILLED)) + " with -9, and erasing their disks");
+        for (int node : KILLED) {
+            cluster.kill(node);
+            DurableFiles.deleteTree(cluster.dataDirectory(node));
+        }
+        progress.step("reading the file without them");
+        boolean readWithoutThem;
+        try (ClusterObjects objects = admin.objects(SHARD)) {
+            readWithoutThem = isEqual(objects.store(), object);
+        }
+        progress.step("starting two spares, " + String.join(" and ", names(SPARES)));
+        for (int node : SPARES) {
+            cluster.launch(node);
+        }
+        for (int node : SPARES) {
+            cluster.awaitListening(node);
+            admin.addNode(cluster.address(node));
+        }
+        try (ClusterObjects objects = admin.objects(SHARD)) {
+            return rebuild(objects.store(), cluster, readWithoutThem, kept);
         }
     }
 
     private RaidReport rebuild(
-            StripedStore store, ProcessCluster processes, boolean readWithoutThem, Optional<String> kept)
+            StripedStore store, NodeProcesses cluster, boolean readWithoutThem, Optional<String> kept)
             throws IOException {
         progress.step("rebuilding what was lost");
         Rebuild.Report rebuilt =
@@ -113,7 +94,7 @@ public final class RaidDemo {
         for (int node = 1; node <= NODES + SPARES.size(); node++) {
             stored += KILLED.contains(node)
                     ? 0
-                    : bytesBelow(dataOf(processes, node).resolve("chunks"));
+                    : bytesBelow(cluster.dataDirectory(node).resolve("chunks"));
         }
         return new RaidReport(
                 object.length(),
@@ -150,10 +131,6 @@ public final class RaidDemo {
             } while (there >= 0);
             return true;
         }
-    }
-
-    private static Path dataOf(ProcessCluster processes, int node) {
-        return processes.directory().resolve(NodeProcesses.name(node) + "-data");
     }
 
     private static long bytesBelow(Path directory) throws IOException {

@@ -4,6 +4,8 @@ import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
+import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.NodeId;
 import java.io.IOException;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -85,6 +89,17 @@ public final class NodeProcesses implements AutoCloseable {
             addresses.add(address(node));
         }
         return addresses;
+    }
+
+    /** Returns an admin whose seeds are the first {@code count} nodes. The caller closes it. */
+    public ClusterAdmin admin(int count, Duration timeout, Consumer<String> progress) {
+        return new ClusterAdmin(addresses(count), Optional.empty(), timeout, progress);
+    }
+
+    /** Returns a client whose seeds are the first {@code count} nodes. The caller closes it. */
+    public QuorateClient client(int count, Duration timeout) {
+        return QuorateClient.create(
+                ClientConfig.of(addresses(count).toArray(String[]::new)).withTimeout(timeout));
     }
 
     /** Where a node keeps its data. */

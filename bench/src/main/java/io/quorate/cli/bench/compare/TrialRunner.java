@@ -68,6 +68,7 @@ final class TrialRunner {
                 OneShardCluster.start(
                         processes,
                         plan.nodeJvmArgs(),
+                        "",
                         new Consensus(trial.system().toString(), Map.of()),
                         isStateful());
             case SOFAJRAFT ->

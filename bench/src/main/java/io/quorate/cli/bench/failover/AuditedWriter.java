@@ -10,7 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes a new key at each call, times the gaps between acknowledgements, and reads the acknowledged keys back. Thread-safe. */
+/** Writes the next key at each call, times the gaps between acknowledgements, and reads the acknowledged keys back. Thread-safe. */
 final class AuditedWriter {
     /** This lies above every key of the load. */
     private static final long FIRST_KEY = 1L << 40;
@@ -19,13 +19,21 @@ final class AuditedWriter {
 
     private final KeyValueTarget target;
     private final AckGap gap = new AckGap(System.nanoTime());
-    private final Semaphore permits = new Semaphore(MAX_OUTSTANDING);
+    private final Semaphore permits;
+    private final int keys;
     private final AtomicInteger sent = new AtomicInteger();
     private final AtomicLong failed = new AtomicLong();
     private final BitSet acknowledged = new BitSet();
 
     AuditedWriter(KeyValueTarget target) {
+        this(target, MAX_OUTSTANDING, Integer.MAX_VALUE);
+    }
+
+    /** @param keys after so many it starts again with the first */
+    AuditedWriter(KeyValueTarget target, int outstanding, int keys) {
         this.target = target;
+        this.permits = new Semaphore(outstanding);
+        this.keys = keys;
     }
 
     /** Sends one write, unless too many are unanswered. */
@@ -35,7 +43,7 @@ final class AuditedWriter {
         }
         int number = sent.getAndIncrement();
         long sentAt = System.nanoTime();
-        target.put(FIRST_KEY + number, value(number)).whenComplete((nothing, failure) -> {
+        target.put(FIRST_KEY + number % keys, value(number % keys)).whenComplete((nothing, failure) -> {
             if (failure == null) {
                 acknowledge(number, sentAt);
             } else {
@@ -50,7 +58,7 @@ final class AuditedWriter {
         acknowledged.set(number);
     }
 
-    private synchronized int[] acknowledged() {
+    synchronized int[] acknowledged() {
         return acknowledged.stream().toArray();
     }
 
@@ -66,7 +74,7 @@ final class AuditedWriter {
         int[] numbers = acknowledged();
         AtomicLong lost = new AtomicLong();
         RequestWindow.run(numbers.length, MAX_OUTSTANDING, index -> {
-            int number = numbers[(int) index];
+            int number = numbers[(int) index] % keys;
             return target.get(FIRST_KEY + number)
                     .thenAccept(found -> lost.addAndGet(Arrays.equals(found, value(number)) ? 0 : 1));
         });

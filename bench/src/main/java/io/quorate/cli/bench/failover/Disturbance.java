@@ -1,8 +1,6 @@
 package io.quorate.cli.bench.failover;
 
-import java.util.Arrays;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /** What is done to a leader. */
 public enum Disturbance {
@@ -12,15 +10,6 @@ public enum Disturbance {
     STOP,
     /** It is asked to hand leadership to another voter that has caught up. */
     TRANSFER;
-
-    /** @throws IllegalArgumentException naming those that there are */
-    public static Disturbance parse(String text) {
-        return Arrays.stream(values())
-                .filter(disturbance -> disturbance.label().equals(text))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no disturbance '" + text + "', only "
-                        + Arrays.stream(values()).map(Disturbance::label).collect(Collectors.joining(", "))));
-    }
 
     /** As written on the command line. */
     public String label() {

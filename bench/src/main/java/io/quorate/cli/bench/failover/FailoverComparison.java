@@ -1,6 +1,7 @@
 package io.quorate.cli.bench.failover;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.cli.bench.measure.BenchResult;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -13,7 +14,7 @@ import java.util.Map;
  *
  * @param engines at least one report, by engine, in the order of measurement
  */
-public record FailoverComparison(Map<String, FailoverReport> engines) {
+public record FailoverComparison(Map<String, FailoverReport> engines) implements BenchResult {
     public FailoverComparison {
         engines = Collections.unmodifiableMap(new LinkedHashMap<>(engines));
     }
@@ -28,7 +29,7 @@ public record FailoverComparison(Map<String, FailoverReport> engines) {
         return ratios;
     }
 
-    /** Returns the reports and the ratios as text. */
+    @Override
     public String text() {
         List<String> lines = new ArrayList<>();
         engines.forEach((engine, report) -> lines.add(engine + ": " + report.text()));

@@ -1,6 +1,7 @@
 package io.quorate.cli.bench.failover;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.cli.bench.measure.BenchResult;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +13,8 @@ import java.util.Locale;
  * @param acknowledged appends in all
  * @param failed appends that ended otherwise than committed
  */
-public record FailoverReport(Disturbance disturbance, List<Double> gapsMillis, long acknowledged, long failed) {
+public record FailoverReport(Disturbance disturbance, List<Double> gapsMillis, long acknowledged, long failed)
+        implements BenchResult {
     public FailoverReport {
         if (gapsMillis.isEmpty()) {
             throw new IllegalArgumentException("no round was measured");
@@ -38,7 +40,7 @@ public record FailoverReport(Disturbance disturbance, List<Double> gapsMillis, l
         return Collections.max(gapsMillis);
     }
 
-    /** For people. */
+    @Override
     public String text() {
         StringBuilder text = new StringBuilder();
         text.append(String.format(

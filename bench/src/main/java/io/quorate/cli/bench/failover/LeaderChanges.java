@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
- * Transfers leadership and kills leaders of any system, while a client writes every millisecond. Unlike {@link FailoverBenchmark}, it does
- * not wait for a restarted server to catch up.
+ * Transfers leadership and kills leaders of any system, while a client writes every millisecond. Its own rounds do not wait for a
+ * restarted server to catch up; those of {@link FailoverBenchmark} do.
  */
 public final class LeaderChanges implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final Duration BEFORE_TRANSFER = Duration.ofMillis(800);
     private static final Duration AFTER_CHANGE = Duration.ofMillis(200);
 
@@ -47,10 +48,14 @@ public final class LeaderChanges implements AutoCloseable {
     public record ReadBack(long checked, long lost) {}
 
     public LeaderChanges(KeyValueCluster cluster, ProcessCluster processes, LoadClock clock) {
+        this(cluster, processes, clock, new AuditedWriter(cluster));
+    }
+
+    LeaderChanges(KeyValueCluster cluster, ProcessCluster processes, LoadClock clock, AuditedWriter writer) {
         this.cluster = cluster;
         this.processes = processes;
         this.clock = clock;
-        this.writer = new AuditedWriter(cluster);
+        this.writer = writer;
         timer.scheduleAtFixedRate(writer::write, 0, 1, TimeUnit.MILLISECONDS);
     }
 
@@ -61,10 +66,8 @@ public final class LeaderChanges implements AutoCloseable {
         for (int round = 0; round < rounds; round++) {
             pause(BEFORE_TRANSFER);
             int target = (cluster.leader() + 1) % KeyValueCluster.SERVERS;
-            writer.gap().begin(System.nanoTime());
-            cluster.transferTo(target);
-            awaitWrites();
-            gaps.add(writer.gap().longest(System.nanoTime()) / 1e6);
+            disturb(() -> cluster.transferTo(target));
+            gaps.add(gapMillis());
             missed += cluster.leader() == target ? 0 : 1;
         }
         return Gaps.of(gaps, missed + writer.failed() - failedBefore);
@@ -78,12 +81,10 @@ public final class LeaderChanges implements AutoCloseable {
         for (int round = 0; round < rounds; round++) {
             ChildProcess leader = processes.processes().get(cluster.leader());
             long end = clock.nanoTime() + interval.toNanos();
-            writer.gap().begin(System.nanoTime());
-            leader.kill();
-            awaitWrites();
+            disturb(leader::kill);
             processes.restart(leader.name());
             clock.sleepUntil(end);
-            gaps.add(writer.gap().longest(System.nanoTime()) / 1e6);
+            gaps.add(gapMillis());
         }
         return Gaps.of(gaps, writer.failed() - failedBefore);
     }
@@ -94,19 +95,35 @@ public final class LeaderChanges implements AutoCloseable {
         return writer.readBack();
     }
 
+    /** Begins a round, and returns shortly after writes succeed again. */
+    void disturb(Runnable disturbance) throws InterruptedException {
+        writer.gap().begin(System.nanoTime());
+        disturbance.run();
+        awaitWrites();
+    }
+
+    /** Returns the longest gap of this round so far. */
+    double gapMillis() {
+        return writer.gap().longest(System.nanoTime()) / 1e6;
+    }
+
     private void awaitWrites() throws InterruptedException {
-        long start = System.nanoTime();
-        writer.gap().disturbed(start);
-        while (!writer.gap().isOver()) {
-            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
-                throw new ProcessFailedException("no write succeeded for " + TIMEOUT.toSeconds() + " s");
-            }
-            pause(Duration.ofMillis(10));
-        }
+        writer.gap().disturbed(System.nanoTime()); // not before: to send a signal takes milliseconds
+        await("a write to succeed", Duration.ofMillis(10), writer.gap()::isOver);
         pause(AFTER_CHANGE);
     }
 
-    private void pause(Duration time) throws InterruptedException {
+    void await(String what, Duration poll, BooleanSupplier condition) throws InterruptedException {
+        long start = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+                throw new ProcessFailedException("waited " + TIMEOUT.toSeconds() + " s for " + what);
+            }
+            pause(poll);
+        }
+    }
+
+    void pause(Duration time) throws InterruptedException {
         clock.sleepUntil(clock.nanoTime() + time.toNanos());
     }
 

@@ -1,31 +1,24 @@
 package io.quorate.cli.bench.load;
 
 import io.quorate.statemachine.concurrent.DaemonThreads;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The closed loop as most programs have it: one thread for each outstanding operation, which waits for its answer.
  *
  * <p>Costs one more thread hand-off an operation than {@link ClosedLoop}. A thread pauses after a failure as a slot does there.
  */
-public final class BlockingLoop implements LoadGenerator {
+public final class BlockingLoop extends LoadGenerator {
     private final Workload workload;
-    private final LoadOperation operation;
-    private final LoadRecorder recorder;
-    private final LoadClock clock;
-    private final AtomicLong inFlight = new AtomicLong();
     private final CountDownLatch stop = new CountDownLatch(1);
-    private volatile boolean abandoned;
 
     public BlockingLoop(Workload workload, LoadOperation operation, LoadRecorder recorder, LoadClock clock) {
+        super(operation, recorder, clock);
         this.workload = workload;
-        this.operation = operation;
-        this.recorder = recorder;
-        this.clock = clock;
     }
 
     @Override
@@ -55,41 +48,18 @@ public final class BlockingLoop implements LoadGenerator {
 
     private boolean callOnce(int client, long sequence) throws InterruptedException {
         long due = clock.nanoTime();
-        inFlight.incrementAndGet();
         try {
-            operation.begin(client, sequence).get();
-            if (!abandoned) {
-                recorder.succeeded(due, clock.nanoTime());
-            }
+            send(client, sequence).get();
+            finish(due, null);
             return true;
-        } catch (ExecutionException | RuntimeException e) {
-            if (!abandoned) {
-                recorder.failed(e);
-            }
+        } catch (ExecutionException | CancellationException e) {
+            finish(due, e);
             return false;
-        } finally {
-            inFlight.decrementAndGet();
         }
     }
 
     @Override
     public void stop() {
         stop.countDown();
-    }
-
-    @Override
-    public long unfinished() {
-        return inFlight.get();
-    }
-
-    @Override
-    public long backlog() {
-        return 0;
-    }
-
-    @Override
-    public long abandon() {
-        abandoned = true;
-        return inFlight.get();
     }
 }

@@ -1,9 +1,7 @@
 package io.quorate.cli.bench.load;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Each client keeps its number of operations open and begins the next when one is answered.
@@ -12,25 +10,18 @@ import java.util.concurrent.atomic.AtomicLong;
  * completion chains; the first ones begin on the thread that starts the loop. The stack does not grow when a target
  * answers at once. After a failure a client waits {@value #FAILURE_PAUSE_MILLIS} ms, so that a system which refuses work at once is not flooded.
  */
-public final class ClosedLoop implements LoadGenerator {
+public final class ClosedLoop extends LoadGenerator {
     /** Pause of one outstanding slot after a failure. */
     public static final long FAILURE_PAUSE_MILLIS = 10;
 
     private static final long FAILURE_PAUSE_NANOS =
             Duration.ofMillis(FAILURE_PAUSE_MILLIS).toNanos();
 
-    private final LoadOperation operation;
-    private final LoadRecorder recorder;
-    private final LoadClock clock;
     private final Slot[] slots;
-    private final AtomicLong inFlight = new AtomicLong();
     private volatile boolean stopped;
-    private volatile boolean abandoned;
 
     public ClosedLoop(Workload workload, LoadOperation operation, LoadRecorder recorder, LoadClock clock) {
-        this.operation = operation;
-        this.recorder = recorder;
-        this.clock = clock;
+        super(operation, recorder, clock);
         this.slots = new Slot[workload.maxInFlight()];
         for (int i = 0; i < slots.length; i++) {
             slots[i] = new Slot(i % workload.clients(), i / workload.clients(), workload.outstanding());
@@ -47,22 +38,6 @@ public final class ClosedLoop implements LoadGenerator {
     @Override
     public void stop() {
         stopped = true;
-    }
-
-    @Override
-    public long unfinished() {
-        return inFlight.get();
-    }
-
-    @Override
-    public long backlog() {
-        return 0;
-    }
-
-    @Override
-    public long abandon() {
-        abandoned = true;
-        return inFlight.get();
     }
 
     /** One operation at a time of one client. */
@@ -96,30 +71,15 @@ public final class ClosedLoop implements LoadGenerator {
             long due = clock.nanoTime();
             long number = sequence;
             sequence += stride;
-            inFlight.incrementAndGet();
-            CompletableFuture<Void> answer;
-            try {
-                answer = operation.begin(client, number);
-            } catch (RuntimeException e) {
-                answer = CompletableFuture.failedFuture(e);
-            }
-            answer.whenComplete((nothing, failure) -> answered(due, failure));
+            send(client, number).whenComplete((nothing, failure) -> answered(due, failure));
         }
 
         private void answered(long due, Throwable failure) {
-            long now = clock.nanoTime();
-            if (!abandoned) {
-                if (failure == null) {
-                    recorder.succeeded(due, now);
-                } else {
-                    recorder.failed(failure);
-                }
-            }
-            inFlight.decrementAndGet();
+            finish(due, failure);
             if (failure == null) {
                 next();
             } else if (!stopped) {
-                clock.schedule(now + FAILURE_PAUSE_NANOS, this::next);
+                clock.schedule(clock.nanoTime() + FAILURE_PAUSE_NANOS, this::next);
             }
         }
     }

@@ -4,11 +4,8 @@ import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.logapp.LogCommand;
-import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import java.util.SplittableRandom;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 
 /** Entries for a shard, as many at a time as told, and as fast as they are answered. */
@@ -48,22 +45,7 @@ public final class LogAppends {
      * @throws ProcessFailedException if one of them was not
      */
     public long run(LongPredicate more) throws InterruptedException {
-        Semaphore room = new Semaphore(outstanding);
-        AtomicLong failed = new AtomicLong();
-        long sent = 0;
-        for (; more.test(sent); sent++) {
-            room.acquire();
-            shard.append(command).whenComplete((outcome, failure) -> {
-                if (!(outcome instanceof Committed)) {
-                    failed.incrementAndGet();
-                }
-                room.release();
-            });
-        }
-        room.acquire(outstanding);
-        if (failed.get() > 0) {
-            throw new ProcessFailedException(failed.get() + " of " + sent + " appends were not committed");
-        }
-        return sent;
+        return RequestWindow.run(
+                more, outstanding, sent -> shard.append(command).thenAccept(RequestWindow::requireCommitted));
     }
 }

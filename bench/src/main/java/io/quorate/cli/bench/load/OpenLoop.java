@@ -1,9 +1,7 @@
 package io.quorate.cli.bench.load;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Operations arrive at a fixed rate, whatever the system does.
@@ -14,18 +12,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * the arrivals in turn. The time between arrivals is constant; at more than {@code 1e9 / }{@value #MIN_TICK_NANOS} a second, several
  * begin in one go, each counted from its own due time.
  */
-public final class OpenLoop implements LoadGenerator {
+public final class OpenLoop extends LoadGenerator {
     private static final long MIN_TICK_NANOS = 50_000;
     private static final long NEVER_STOPPED = Long.MAX_VALUE;
 
     private final int clients;
     private final int maxInFlight;
     private final double nanosPerArrival;
-    private final LoadOperation operation;
-    private final LoadRecorder recorder;
-    private final LoadClock clock;
 
-    private final AtomicLong inFlight = new AtomicLong();
     private final AtomicBoolean timerArmed = new AtomicBoolean();
     /** Requests to look for due arrivals; the one who raises it from 0 does it for all. */
     private final AtomicInteger wakeups = new AtomicInteger();
@@ -36,15 +30,11 @@ public final class OpenLoop implements LoadGenerator {
     /** Arrivals due at or after it never come. */
     private volatile long stopNanos = NEVER_STOPPED;
 
-    private volatile boolean abandoned;
-
     public OpenLoop(Workload workload, LoadOperation operation, LoadRecorder recorder, LoadClock clock) {
+        super(operation, recorder, clock);
         this.clients = workload.clients();
         this.maxInFlight = workload.maxInFlight();
         this.nanosPerArrival = 1e9 / workload.requestsPerSecond();
-        this.operation = operation;
-        this.recorder = recorder;
-        this.clock = clock;
     }
 
     @Override
@@ -59,20 +49,8 @@ public final class OpenLoop implements LoadGenerator {
     }
 
     @Override
-    public long unfinished() {
-        return inFlight.get() + backlog();
-    }
-
-    @Override
     public long backlog() {
         return Math.max(0, arrivedBy(clock.nanoTime()) - next);
-    }
-
-    @Override
-    public long abandon() {
-        long unfinished = unfinished();
-        abandoned = true;
-        return unfinished;
     }
 
     private long dueNanos(long arrival) {
@@ -122,25 +100,12 @@ public final class OpenLoop implements LoadGenerator {
     }
 
     private void begin(long arrival) {
-        inFlight.incrementAndGet();
-        CompletableFuture<Void> answer;
-        try {
-            answer = operation.begin((int) (arrival % clients), arrival / clients);
-        } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
-        }
-        answer.whenComplete((nothing, failure) -> answered(arrival, failure));
+        send((int) (arrival % clients), arrival / clients)
+                .whenComplete((nothing, failure) -> answered(arrival, failure));
     }
 
     private void answered(long arrival, Throwable failure) {
-        if (!abandoned) {
-            if (failure == null) {
-                recorder.succeeded(dueNanos(arrival), clock.nanoTime());
-            } else {
-                recorder.failed(failure);
-            }
-        }
-        inFlight.decrementAndGet();
+        finish(dueNanos(arrival), failure);
         if (backlog() > 0) {
             wakeUp();
         }

@@ -2,13 +2,15 @@ package io.quorate.cli.bench.load;
 
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.wal.log.AppendOutcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 
-/** Sends a fixed number of requests, with a bound on how many are outstanding. */
+/** Sends requests, with a bound on how many are outstanding. */
 public final class RequestWindow {
     private static final long TIMEOUT_SECONDS = 180;
 
@@ -21,9 +23,16 @@ public final class RequestWindow {
      */
     public static void run(long count, int outstanding, LongFunction<CompletableFuture<?>> request)
             throws InterruptedException {
+        run(number -> number < count, outstanding, request);
+    }
+
+    /** The same for as long as the next number is wanted. Returns how many were sent. */
+    public static long run(LongPredicate wanted, int outstanding, LongFunction<CompletableFuture<?>> request)
+            throws InterruptedException {
         Semaphore permits = new Semaphore(outstanding);
         AtomicReference<Throwable> firstFailure = new AtomicReference<>();
-        for (long number = 0; number < count && firstFailure.get() == null; number++) {
+        long number = 0;
+        for (; wanted.test(number) && firstFailure.get() == null; number++) {
             acquire(permits, 1);
             request.apply(number).whenComplete((answer, failure) -> {
                 firstFailure.compareAndSet(null, failure);
@@ -33,6 +42,14 @@ public final class RequestWindow {
         acquire(permits, outstanding);
         if (firstFailure.get() != null) {
             throw new ProcessFailedException("a request failed: " + Completions.cause(firstFailure.get()));
+        }
+        return number;
+    }
+
+    /** Turns any other outcome of an append into a failure. */
+    public static void requireCommitted(AppendOutcome outcome) {
+        if (!(outcome instanceof AppendOutcome.Committed)) {
+            throw new IllegalStateException("append ended as " + outcome);
         }
     }
 

@@ -5,7 +5,6 @@ import io.quorate.cli.bench.load.Interval;
 import io.quorate.cli.bench.load.LoadClock;
 import io.quorate.cli.bench.load.LoadGenerator;
 import io.quorate.cli.bench.load.LoadRecorder;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,6 @@ import org.HdrHistogram.Histogram;
  * <p>The load never pauses between warm-up and measured time. One use, one thread.
  */
 public final class Measurement {
-    private static final Duration DRAIN_POLL = Duration.ofMillis(5);
 
     private final MeasurementPlan plan;
     private final LoadClock clock;
@@ -61,7 +59,7 @@ public final class Measurement {
         long end = clock.nanoTime();
         generator.stop();
         observer.measuredTimeEnds();
-        Interval drained = drain();
+        Interval drained = generator.drain(plan.drainTimeout());
         return summary(start, begin, end, detector, warmup, measured, drained);
     }
 
@@ -105,15 +103,6 @@ public final class Measurement {
             observer.interval(sample.stats(begin), false);
         }
         return samples;
-    }
-
-    private Interval drain() throws InterruptedException {
-        long deadline = clock.nanoTime() + plan.drainTimeout().toNanos();
-        while (generator.unfinished() > 0 && clock.nanoTime() < deadline) {
-            clock.sleepUntil(Math.min(deadline, clock.nanoTime() + DRAIN_POLL.toNanos()));
-        }
-        recorder.unanswered(generator.abandon());
-        return recorder.take(clock.nanoTime());
     }
 
     private MeasuredRun summary(

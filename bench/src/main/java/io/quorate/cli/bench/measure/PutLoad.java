@@ -26,7 +26,7 @@ public final class PutLoad {
     public static final int VALUE_BYTES = 256;
 
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long DRAIN_NANOS = 30 * SECOND_NANOS;
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     /** There are so many that a block of a table rarely holds one twice. */
     private final byte[][] values = new byte[4096][VALUE_BYTES];
 
@@ -73,7 +73,8 @@ public final class PutLoad {
         CpuSplit cpu = meter.between(before, meter.sample());
         double perSecond = latencies.getTotalCount() * 1e9 / (end - start);
         // Late answers count for latency, so that a stall at the end is not hidden.
-        Interval late = drain(generator, recorder);
+        generator.stop();
+        Interval late = generator.drain(DRAIN_TIMEOUT);
         latencies.add(late.latencies());
         errors.addAll(late.errors());
         return figures(perSecond, LatencySummary.of(latencies), cpu, errors, series);
@@ -82,16 +83,6 @@ public final class PutLoad {
     private CompletableFuture<Void> put(KeyValueTarget target, long keys) {
         long number = sent.getAndIncrement();
         return target.put(new SplittableRandom(number).nextLong(keys), value(number));
-    }
-
-    private Interval drain(LoadGenerator generator, LoadRecorder recorder) throws InterruptedException {
-        generator.stop();
-        long start = clock.nanoTime();
-        while (generator.unfinished() > 0 && clock.nanoTime() - start < DRAIN_NANOS) {
-            clock.sleepUntil(clock.nanoTime() + SECOND_NANOS / 100);
-        }
-        recorder.unanswered(generator.abandon());
-        return recorder.take(clock.nanoTime());
     }
 
     private static PutFigures figures(

@@ -82,4 +82,18 @@ public record SystemSummary(List<RunResult> runs) {
                 ? sorted[middle]
                 : Arrays.stream(sorted, middle - 1, middle + 1).sum() / 2;
     }
+
+    /** Returns the medians of the runs' latencies and their largest maximum, with the count and curve of the typical run. */
+    public LatencySummary latency() {
+        LatencySummary typical = typical().measured().latency();
+        return new LatencySummary(
+                typical.count(),
+                latency(LatencySummary::meanMillis),
+                latency(LatencySummary::p50Millis),
+                latency(LatencySummary::p90Millis),
+                latency(LatencySummary::p99Millis),
+                latency(LatencySummary::p999Millis),
+                maxMillis(),
+                typical.curve());
+    }
 }

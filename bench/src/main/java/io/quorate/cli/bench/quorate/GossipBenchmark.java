@@ -1,9 +1,11 @@
 package io.quorate.cli.bench.quorate;
 
+import io.quorate.cli.bench.load.RequestWindow;
+import io.quorate.cli.bench.measure.BenchResult;
+import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.local.ReplicaReads;
 import io.quorate.cli.node.DurationText;
-import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
@@ -14,7 +16,6 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,14 +23,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,8 +70,9 @@ public final class GossipBenchmark {
             double visibleMaxMillis,
             int backlog,
             long writeMillis,
-            long healMillis) {
-        /** Returns the report for people. */
+            long healMillis)
+            implements BenchResult {
+        @Override
         public String text() {
             return String.format(
                     Locale.ROOT,
@@ -100,11 +100,11 @@ public final class GossipBenchmark {
     }
 
     /** Runs it, and ends the processes. */
-    public Report run(ProcessCluster processes, List<String> jvmArgs) throws IOException, InterruptedException {
-        try (NodeProcesses nodes = new NodeProcesses(processes, NODES, jvmArgs, "");
-                ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, log::info)) {
+    public Report run(LaunchSettings launch) throws IOException, InterruptedException {
+        try (NodeProcesses nodes = launch.nodes(NODES, "");
+                ClusterAdmin admin = nodes.admin(NODES, PATIENCE, log::info)) {
             nodes.found(admin, NODES, NODES);
-            admin.createShard(SHARD, "kv", List.of(), NODES, Consensus.GOSSIP);
+            admin.typed().createShard(SHARD, "kv", List.of(), NODES, Consensus.GOSSIP);
             nodes.addresses(NODES).forEach(address -> clients.add(connect(address)));
             return measure(nodes);
         } finally {
@@ -161,7 +161,7 @@ public final class GossipBenchmark {
         nodes.restart(NODES);
         nodes.awaitListening(NODES);
         // A client would move to another replica while this one opens the shard, so the node is asked by its address.
-        try (ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, log::info)) {
+        try (ClusterAdmin admin = nodes.admin(NODES, PATIENCE, log::info)) {
             await(() -> last.stream().allMatch(marker -> holds(admin, nodes.address(NODES), marker)));
         }
         return System.nanoTime() - start;
@@ -182,31 +182,15 @@ public final class GossipBenchmark {
 
     /** Writes to the replicas in turn until one of the limits is reached, and returns the number of writes. */
     private long write(long maxWrites, long maxNanos, double perSecond) throws InterruptedException {
-        Semaphore permits = new Semaphore(OUTSTANDING);
-        AtomicLong failed = new AtomicLong();
         long start = System.nanoTime();
-        long sent = 0;
-        for (; sent < maxWrites && System.nanoTime() - start < maxNanos; sent++) {
-            long earlyNanos = (long) (sent * 1e9 / perSecond) - (System.nanoTime() - start);
-            if (earlyNanos > 0) {
-                LockSupport.parkNanos(earlyNanos);
-            }
-            permits.acquire();
+        LongPredicate wanted = sent -> sent < maxWrites && System.nanoTime() - start < maxNanos;
+        return RequestWindow.run(wanted, OUTSTANDING, sent -> {
+            LockSupport.parkNanos((long) (sent * 1e9 / perSecond) - (System.nanoTime() - start));
             Bytes key = Bytes.utf8("k" + Long.remainderUnsigned(written++ * 0x9E3779B97F4A7C15L, QuorateTarget.KEYS));
-            shard((int) (sent % clients.size()))
+            return shard((int) (sent % clients.size()))
                     .append(KvCommand.put(key, value).encode())
-                    .thenAccept(outcome -> {
-                        if (!(outcome instanceof Committed)) {
-                            failed.incrementAndGet();
-                        }
-                        permits.release();
-                    });
-        }
-        permits.acquire(OUTSTANDING);
-        if (failed.get() > 0) {
-            throw new ProcessFailedException(failed.get() + " of " + sent + " writes were not acknowledged");
-        }
-        return sent;
+                    .thenAccept(RequestWindow::requireCommitted);
+        });
     }
 
     /** Returns the sorted delays of at least one probe, in nanoseconds. */

@@ -4,21 +4,18 @@ import io.quorate.cli.bench.load.RequestWindow;
 import io.quorate.cli.bench.load.SystemLoadClock;
 import io.quorate.cli.bench.measure.PutFigures;
 import io.quorate.cli.bench.measure.PutLoad;
+import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.node.Preset;
 import io.quorate.cli.process.ProcessCluster;
-import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
@@ -26,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -45,7 +41,6 @@ public record GrowthBenchmark(
     private static final int OUTSTANDING = 256;
     private static final int FILL_OUTSTANDING = 8192;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final Bytes MARKER = Bytes.utf8("marker");
 
     /** The shards of a step, and the keys that are spread over them. */
     public record Size(int shards, int keys) {
@@ -71,12 +66,13 @@ public record GrowthBenchmark(
     }
 
     /** Measures one engine, and ends the processes. */
-    public List<GrowthReport.Step> run(Consensus consensus, ProcessCluster processes, List<String> jvmArgs)
+    public List<GrowthReport.Step> run(Consensus consensus, LaunchSettings launch)
             throws IOException, InterruptedException {
         IdleBenchmark idle = new IdleBenchmark(List.of(1), preset, duration, duration, progress);
-        try (NodeProcesses nodes = new NodeProcesses(processes, NODES, jvmArgs, "preset: " + preset + "\n");
+        ProcessCluster processes = launch.processes();
+        try (NodeProcesses nodes = new NodeProcesses(processes, NODES, launch.jvmArgs(), "preset: " + preset + "\n");
                 SystemLoadClock clock = new SystemLoadClock()) {
-            try (ClusterAdmin admin = admin(nodes)) {
+            try (ClusterAdmin admin = nodes.admin(NODES, TIMEOUT, log::info)) {
                 nodes.found(admin, NODES, NODES);
             }
             PutLoad load = new PutLoad(processes, clock);
@@ -91,7 +87,7 @@ public record GrowthBenchmark(
                 // More shards place the keys differently, so all are written again.
                 PutFigures appends =
                         fillAndLoad(nodes, load, size.shards() == before.shards() ? before.keys() : 0, size);
-                List<Lsn> marks = mark(nodes, size.shards());
+                List<Lsn> marks = IdleBenchmark.writeToEach(nodes, 0, size.shards());
                 checkpoint(nodes, size.shards());
                 List<NodeFootprint> footprints =
                         idle.measure(nodes, consensus, size.shards(), 0).nodes();
@@ -111,7 +107,7 @@ public record GrowthBenchmark(
 
     private PutFigures fillAndLoad(NodeProcesses nodes, PutLoad load, long filled, Size size)
             throws InterruptedException {
-        try (QuorateClient client = client(nodes)) {
+        try (QuorateClient client = nodes.client(NODES, TIMEOUT)) {
             ShardsTarget target = new ShardsTarget(IntStream.range(0, size.shards())
                     .mapToObj(IdleBenchmark::shard)
                     .map(client::shard)
@@ -128,36 +124,18 @@ public record GrowthBenchmark(
         }
     }
 
-    /** Makes a last write to each shard, and returns the LSNs. */
-    private static List<Lsn> mark(NodeProcesses nodes, int shards) {
-        Bytes put = KvCommand.put(MARKER, MARKER).encode();
-        try (QuorateClient client = client(nodes)) {
-            var answers = IntStream.range(0, shards)
-                    .mapToObj(
-                            number -> client.shard(IdleBenchmark.shard(number)).append(put))
-                    .toList();
-            answers.forEach(answer -> QuorateTarget.requireCommitted(answer.join()));
-            return answers.stream()
-                    .map(answer -> ((AppendOutcome.Committed) answer.join()).lsn())
-                    .toList();
-        }
-    }
-
     /** Otherwise checkpoints would fall into the idle time, and the restart would replay an arbitrary amount of log. */
     private void checkpoint(NodeProcesses nodes, int shards) {
         progress.accept("writing checkpoints");
-        try (AdminClient admin = new AdminClient(Optional.empty())) {
-            nodes.addresses(NODES).parallelStream().forEach(address -> {
-                for (int number = 0; number < shards; number++) {
-                    admin.call(
-                            address,
-                            "checkpoint",
-                            ClusterCalls.none()
-                                    .put("shard", IdleBenchmark.shard(number).value())
-                                    .put("timeoutMillis", TIMEOUT.toMillis()),
-                            TIMEOUT);
-                }
-            });
+        try (ClusterAdmin admin = nodes.admin(NODES, TIMEOUT, log::info)) {
+            for (int number = 0; number < shards; number++) {
+                admin.typed().checkpoint(IdleBenchmark.shard(number)).forEach((node, result) -> {
+                    if (result.error().isPresent()) {
+                        throw new ProcessFailedException(
+                                node + ": " + result.error().get());
+                    }
+                });
+            }
         }
     }
 
@@ -168,7 +146,7 @@ public record GrowthBenchmark(
         long start = System.nanoTime();
         nodes.restart(NODES);
         nodes.process(NODES).awaitLine(" runs at ", TIMEOUT);
-        try (ClusterAdmin admin = admin(nodes)) {
+        try (ClusterAdmin admin = nodes.admin(NODES, TIMEOUT, log::info)) {
             for (int number = 0; number < marks.size(); number++) {
                 ShardId shard = IdleBenchmark.shard(number);
                 Lsn mark = marks.get(number);
@@ -180,20 +158,12 @@ public record GrowthBenchmark(
 
     private static boolean serves(ClusterAdmin admin, String address, ShardId shard, Lsn mark) {
         try {
-            Bytes answer = admin.queryNode(address, shard, KvQuery.get(MARKER).encode(), mark);
+            Bytes answer = admin.queryNode(
+                    address, shard, KvQuery.get(IdleBenchmark.KEY).encode(), mark);
             return KvResult.decode(answer) instanceof KvResult.Found found
                     && found.entry().isPresent();
         } catch (AdminException notYet) {
             return false;
         }
-    }
-
-    private static ClusterAdmin admin(NodeProcesses nodes) {
-        return new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), TIMEOUT, log::info);
-    }
-
-    private static QuorateClient client(NodeProcesses nodes) {
-        return QuorateClient.create(
-                ClientConfig.of(nodes.addresses(NODES).toArray(String[]::new)).withTimeout(TIMEOUT));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.cli.bench.quorate;
 
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.measure.PutFigures;
 import java.util.List;
 import java.util.Locale;
@@ -7,7 +8,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /** The figures of a growing cluster. */
-public record GrowthReport(List<Step> steps) {
+public record GrowthReport(List<Step> steps) implements BenchResult {
     private static final String HEADINGS =
             "engine  shards        keys  appends/s   p50 ms   p99 ms  CPU/append  errors  idle cores  heap MiB  resident MiB  restart s";
     private static final String ROW =
@@ -41,6 +42,7 @@ public record GrowthReport(List<Step> steps) {
         }
     }
 
+    @Override
     public String text() {
         return steps.stream().map(Step::row).collect(Collectors.joining("\n", HEADINGS + "\n", "\n"))
                 + "CPU per append is in microseconds, of the nodes and the client together. Idle cores and memory are the highest of any node.\n"

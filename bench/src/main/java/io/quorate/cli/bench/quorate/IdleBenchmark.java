@@ -2,13 +2,12 @@ package io.quorate.cli.bench.quorate;
 
 import io.quorate.cli.bench.measure.CpuMeter;
 import io.quorate.cli.bench.measure.CpuSplit;
+import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.bench.system.ServerProcess;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.node.Preset;
 import io.quorate.cli.process.CompilerUsage;
-import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -20,6 +19,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +43,7 @@ public record IdleBenchmark(
     private static final Logger log = LoggerFactory.getLogger(IdleBenchmark.class);
     private static final int NODES = Quorate.SERVERS;
     static final int MAX_SHARDS = 10_000;
+    static final Bytes KEY = Bytes.utf8("key");
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** A shard writes one checkpoint after its last write. With the default interval, that would fall into the measurement. */
@@ -59,11 +60,11 @@ public record IdleBenchmark(
     }
 
     /** Measures one engine, and ends the processes. */
-    public List<IdleReport.Step> run(Consensus consensus, ProcessCluster processes, List<String> jvmArgs)
+    public List<IdleReport.Step> run(Consensus consensus, LaunchSettings launch)
             throws IOException, InterruptedException {
         String settings = "preset: " + preset + "\n" + NO_CHECKPOINT;
-        try (NodeProcesses nodes = new NodeProcesses(processes, NODES, jvmArgs, settings)) {
-            try (ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), TIMEOUT, log::info)) {
+        try (NodeProcesses nodes = launch.nodes(NODES, settings)) {
+            try (ClusterAdmin admin = nodes.admin(NODES, TIMEOUT, log::info)) {
                 nodes.found(admin, NODES, NODES);
             }
             List<IdleReport.Step> steps = new ArrayList<>();
@@ -134,19 +135,22 @@ public record IdleBenchmark(
         return new IdleReport.Step(consensus.engine(), shards, createSeconds, footprints);
     }
 
-    private static void writeToEach(NodeProcesses nodes, int from, int to) {
-        Bytes put = KvCommand.put(Bytes.utf8("key"), Bytes.utf8("value")).encode();
-        ClientConfig config = ClientConfig.of(nodes.addresses(NODES).toArray(String[]::new));
-        try (QuorateClient client = QuorateClient.create(config.withTimeout(TIMEOUT))) {
+    /** Writes {@link #KEY} to each shard, and returns the LSNs. */
+    static List<Lsn> writeToEach(NodeProcesses nodes, int from, int to) {
+        Bytes put = KvCommand.put(KEY, Bytes.utf8("value")).encode();
+        try (QuorateClient client = nodes.client(NODES, TIMEOUT)) {
             var answers = IntStream.range(from, to)
                     .mapToObj(number -> client.shard(shard(number)).append(put))
                     .toList();
+            List<Lsn> written = new ArrayList<>();
             for (int number = from; number < to; number++) {
                 AppendOutcome outcome = answers.get(number - from).join();
-                if (!(outcome instanceof AppendOutcome.Committed)) {
+                if (!(outcome instanceof AppendOutcome.Committed committed)) {
                     throw new ProcessFailedException("a write to shard " + shard(number) + " ended as " + outcome);
                 }
+                written.add(committed.lsn());
             }
+            return written;
         }
     }
 }

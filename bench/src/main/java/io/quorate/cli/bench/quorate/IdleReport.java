@@ -1,12 +1,13 @@
 package io.quorate.cli.bench.quorate;
 
+import io.quorate.cli.bench.measure.BenchResult;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /** What idle shards cost, for each engine and number of shards. */
-public record IdleReport(List<Step> steps) {
+public record IdleReport(List<Step> steps) implements BenchResult {
     private static final double MIB = 1 << 20;
 
     public IdleReport {
@@ -55,7 +56,7 @@ public record IdleReport(List<Step> steps) {
         }
     }
 
-    /** Returns the report as a table. */
+    @Override
     public String text() {
         return steps.stream()
                 .map(Step::row)

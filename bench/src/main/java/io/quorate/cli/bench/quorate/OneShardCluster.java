@@ -3,8 +3,8 @@ package io.quorate.cli.bench.quorate;
 import io.quorate.cli.bench.system.KeyValueCluster;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
@@ -14,42 +14,50 @@ import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Three nodes with the default settings and one shard. */
+/** Three nodes with one shard. */
 public final class OneShardCluster implements KeyValueCluster {
     private static final Logger log = LoggerFactory.getLogger(OneShardCluster.class);
     private static final ShardId SHARD = new ShardId("bench");
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    /** A voter that is at most so many entries behind the leader, as one after the other was asked, has caught up. */
+    private static final long CLOSE_ENTRIES = 2_000;
 
+    private final NodeProcesses nodes;
     private final ClusterAdmin admin;
     private final QuorateClient client;
     private final ShardsTarget target;
 
-    private OneShardCluster(ClusterAdmin admin, List<String> addresses) {
+    private OneShardCluster(ClusterAdmin admin, NodeProcesses nodes) {
+        this.nodes = nodes;
         this.admin = admin;
-        this.client = QuorateClient.create(
-                ClientConfig.of(addresses.toArray(String[]::new)).withTimeout(TIMEOUT));
+        this.client = nodes.client(SERVERS, TIMEOUT);
         this.target = new ShardsTarget(List.of(client.shard(SHARD)));
     }
 
     /** @param stateful whether the shard runs the key-value application, or one that does nothing */
-    public static KeyValueCluster start(
-            ProcessCluster processes, List<String> jvmArgs, Consensus consensus, boolean stateful)
+    public static OneShardCluster start(
+            ProcessCluster processes, List<String> jvmArgs, String settings, Consensus consensus, boolean stateful)
             throws IOException, InterruptedException {
         NodeProcesses nodes = new NodeProcesses(
-                processes, SERVERS, jvmArgs, "", stateful ? UnaryOperator.identity() : StatelessNode::insteadOf);
+                processes, SERVERS, jvmArgs, settings, stateful ? UnaryOperator.identity() : StatelessNode::insteadOf);
         nodes.launchAll(SERVERS);
-        ClusterAdmin admin = new ClusterAdmin(nodes.addresses(SERVERS), Optional.empty(), TIMEOUT, log::info);
+        ClusterAdmin admin = nodes.admin(SERVERS, TIMEOUT, log::info);
         try {
             admin.init(SERVERS);
-            admin.createShard(
-                    SHARD, stateful ? KvApplication.NAME : StatelessNode.APPLICATION, List.of(), SERVERS, consensus);
-            return new OneShardCluster(admin, nodes.addresses(SERVERS));
+            admin.typed()
+                    .createShard(
+                            SHARD,
+                            stateful ? KvApplication.NAME : StatelessNode.APPLICATION,
+                            List.of(),
+                            SERVERS,
+                            consensus);
+            return new OneShardCluster(admin, nodes);
         } catch (RuntimeException e) {
             admin.close();
             throw e;
@@ -68,15 +76,34 @@ public final class OneShardCluster implements KeyValueCluster {
 
     @Override
     public int leader() {
-        return NodeProcesses.number(admin.leader(SHARD).path("self").asText().split("\\.")[0]) - 1;
+        return NodeProcesses.number(admin.typed().leader(SHARD).node().value()) - 1;
     }
 
     @Override
     public void transferTo(int server) {
         try {
-            admin.transferLeadership(SHARD, new NodeId(NodeProcesses.name(server + 1)));
+            transferOrFail(server);
         } catch (AdminException e) {
             log.warn("the transfer failed: {}", e.getMessage());
+        }
+    }
+
+    public void transferOrFail(int server) {
+        admin.typed().transferLeadership(SHARD, new NodeId(NodeProcesses.name(server + 1)));
+    }
+
+    public NodeProcesses nodes() {
+        return nodes;
+    }
+
+    public boolean hasCaughtUp() {
+        try {
+            long wanted = admin.typed().leader(SHARD).appliedLsn() - CLOSE_ENTRIES;
+            Stream<ReplicaStatus> replicas =
+                    admin.typed().status().stream().flatMap(node -> node.replica(SHARD).stream());
+            return replicas.filter(replica -> replica.appliedLsn() >= wanted).count() == SERVERS;
+        } catch (AdminException notNow) {
+            return false;
         }
     }
 

@@ -4,7 +4,6 @@ import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.bench.system.RunningSystem;
 import io.quorate.cli.bench.system.SystemUnderTest;
 import io.quorate.cli.local.NodeProcesses;
-import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
@@ -76,14 +75,10 @@ public final class Quorate implements SystemUnderTest {
 
     @Override
     public RunningSystem start(LaunchSettings settings) throws IOException, InterruptedException {
-        NodeProcesses nodes = new NodeProcesses(
-                ProcessCluster.open(settings.directory(), settings.keepFiles()),
-                SERVERS,
-                settings.jvmArgs(),
-                "preset: " + setup.preset() + "\n");
+        NodeProcesses nodes = settings.nodes(SERVERS, "preset: " + setup.preset() + "\n");
         try {
             nodes.launchAll(SERVERS);
-            ClusterAdmin admin = new ClusterAdmin(nodes.addresses(SERVERS), Optional.empty(), PATIENCE, log::info);
+            ClusterAdmin admin = nodes.admin(SERVERS, PATIENCE, log::info);
             admin.init(SERVERS);
             createShards(nodes.addresses(SERVERS));
             return new RunningQuorate(nodes, SERVERS, admin, setup, consensus.isMultiMaster());
@@ -108,9 +103,9 @@ public final class Quorate implements SystemUnderTest {
 
     private void createShard(List<String> addresses, ShardId shard) {
         try (ClusterAdmin admin = new ClusterAdmin(addresses, Optional.empty(), PATIENCE, log::info)) {
-            admin.createShard(shard, "kv", List.of(), SERVERS, consensus);
+            admin.typed().createShard(shard, "kv", List.of(), SERVERS, consensus);
             if (setup.slot()) {
-                admin.changeSlot(shard, SlotCommand.of(SlotCommand.Operation.CREATE, "unread"));
+                admin.typed().changeSlot(shard, SlotCommand.of(SlotCommand.Operation.CREATE, "unread"));
             }
         }
     }

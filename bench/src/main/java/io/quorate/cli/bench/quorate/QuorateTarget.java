@@ -1,5 +1,7 @@
 package io.quorate.cli.bench.quorate;
 
+import io.quorate.cli.bench.load.RequestWindow;
+import io.quorate.cli.bench.system.KeyValueTarget;
 import io.quorate.cli.bench.system.LoadTarget;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.ClientThreads;
@@ -11,10 +13,8 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.wal.log.AppendOutcome;
-import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ final class QuorateTarget implements LoadTarget {
     @Override
     public CompletableFuture<Void> append(int writer, long sequence, byte[] value) {
         long number = Long.remainderUnsigned(spread(writer, sequence), KEYS);
-        return put(number, Bytes.wrap(value)).thenAccept(QuorateTarget::requireCommitted);
+        return put(number, Bytes.wrap(value)).thenAccept(RequestWindow::requireCommitted);
     }
 
     private CompletableFuture<AppendOutcome> put(long number, Bytes value) {
@@ -51,12 +51,6 @@ final class QuorateTarget implements LoadTarget {
 
     private ShardClient shardOf(long number) {
         return shards.get((int) (number % shards.size()));
-    }
-
-    static void requireCommitted(AppendOutcome outcome) {
-        if (!(outcome instanceof Committed)) {
-            throw new IllegalStateException("append ended as " + outcome);
-        }
     }
 
     @Override
@@ -81,7 +75,7 @@ final class QuorateTarget implements LoadTarget {
         for (long number = 0; number < READ_KEYS; number++) {
             puts.add(put(number, value));
         }
-        puts.forEach(put -> requireCommitted(put.join()));
+        puts.forEach(put -> RequestWindow.requireCommitted(put.join()));
         if (!setup.consistency().equals(ReadConsistency.LINEARIZABLE)) {
             shards.forEach(QuorateTarget::awaitFollowers);
         }
@@ -102,7 +96,7 @@ final class QuorateTarget implements LoadTarget {
     }
 
     private static Bytes key(long number) {
-        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+        return Bytes.wrap(KeyValueTarget.encode(number));
     }
 
     @Override

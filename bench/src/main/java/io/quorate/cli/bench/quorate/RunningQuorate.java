@@ -65,7 +65,7 @@ final class RunningQuorate implements RunningSystem {
         }
         try {
             return Optional.of(
-                    admin.leader(setup.shardIds().get(0)).path("self").asText().split("\\.")[0]);
+                    admin.typed().leader(setup.shardIds().get(0)).node().value());
         } catch (AdminException e) {
             log.warn("no leader of the benchmark's shard: {}", e.getMessage());
             return Optional.empty();

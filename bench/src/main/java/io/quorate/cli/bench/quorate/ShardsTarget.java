@@ -1,5 +1,6 @@
 package io.quorate.cli.bench.quorate;
 
+import io.quorate.cli.bench.load.RequestWindow;
 import io.quorate.cli.bench.system.KeyValueTarget;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
@@ -17,7 +18,7 @@ record ShardsTarget(List<ShardClient> shards) implements KeyValueTarget {
     public CompletableFuture<Void> put(long key, byte[] value) {
         Bytes put = KvCommand.put(Bytes.wrap(KeyValueTarget.encode(key)), Bytes.wrap(value))
                 .encode();
-        return shardOf(key).append(put).thenAccept(QuorateTarget::requireCommitted);
+        return shardOf(key).append(put).thenAccept(RequestWindow::requireCommitted);
     }
 
     @Override

@@ -5,9 +5,8 @@ import static io.quorate.cli.local.NodeProcesses.ids;
 import io.quorate.cli.bench.load.LogAppends;
 import io.quorate.cli.bench.measure.Median;
 import io.quorate.cli.bench.measure.PlainFile;
+import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.local.NodeProcesses;
-import io.quorate.cli.process.ProcessCluster;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -58,15 +57,13 @@ public final class RaidBenchmark {
 
     private final StripeForm form;
     private final Extent extent;
-    private final List<String> jvmArgs;
     private final Consumer<String> progress;
     /** Nodes up to this number take part from the start; the last of them hold all chunks, and spares come behind them. */
     private final int lastHolder;
 
-    public RaidBenchmark(StripeForm form, Extent extent, List<String> jvmArgs, Consumer<String> progress) {
+    public RaidBenchmark(StripeForm form, Extent extent, Consumer<String> progress) {
         this.form = form;
         this.extent = extent;
-        this.jvmArgs = List.copyOf(jvmArgs);
         this.progress = progress;
         this.lastHolder = Math.max(
                 VOTERS + form.redundancy().failuresSurvived(), form.redundancy().width());
@@ -83,26 +80,20 @@ public final class RaidBenchmark {
         return bytes / 1e6 / ((System.nanoTime() - begin) / 1e9);
     }
 
-    /**
-     * Measures, and leaves nothing running.
-     *
-     * @param directory for the files of the nodes; must be new or empty
-     * @param keep whether the files stay
-     */
-    public RaidReport run(Path directory, boolean keep) throws IOException, InterruptedException {
+    /** Measures, and leaves nothing running. */
+    public RaidReport run(LaunchSettings launch) throws IOException, InterruptedException {
+        Path directory = launch.directory();
         int all = lastHolder + form.redundancy().failuresSurvived();
-        try (NodeProcesses nodes = new NodeProcesses(ProcessCluster.open(directory, keep), all, jvmArgs, "");
-                ClusterAdmin admin =
-                        new ClusterAdmin(nodes.addresses(VOTERS), Optional.empty(), PATIENCE, line -> {})) {
+        try (NodeProcesses nodes = launch.nodes(all, "");
+                ClusterAdmin admin = nodes.admin(VOTERS, PATIENCE, line -> {})) {
             progress.accept("starting " + all + " nodes");
             nodes.found(admin, VOTERS, all);
-            ids(1, lastHolder - form.redundancy().width()).forEach(node -> admin.useNode(node, ChunkUse.NONE));
-            ids(lastHolder + 1, all).forEach(node -> admin.useNode(node, ChunkUse.SPARE));
-            admin.createShard(SHARD, LogApplication.NAME, ids(1, VOTERS), VOTERS);
+            ids(1, lastHolder - form.redundancy().width())
+                    .forEach(node -> admin.typed().useNode(node, ChunkUse.NONE));
+            ids(lastHolder + 1, all).forEach(node -> admin.typed().useNode(node, ChunkUse.SPARE));
+            admin.typed().createShard(SHARD, LogApplication.NAME, ids(1, VOTERS), VOTERS);
             try (ClusterObjects objects = admin.objects(SHARD);
-                    QuorateClient client = QuorateClient.create(
-                            ClientConfig.of(nodes.addresses(VOTERS).toArray(String[]::new))
-                                    .withTimeout(PATIENCE))) {
+                    QuorateClient client = nodes.client(VOTERS, PATIENCE)) {
                 return measure(
                         nodes,
                         directory,

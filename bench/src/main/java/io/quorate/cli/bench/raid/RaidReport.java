@@ -1,6 +1,7 @@
 package io.quorate.cli.bench.raid;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.measure.Median;
 import java.util.List;
 import java.util.Locale;
@@ -37,7 +38,8 @@ public record RaidReport(
         double limited,
         double gentle,
         List<Double> appendsAlone,
-        List<Double> appendsBeside) {
+        List<Double> appendsBeside)
+        implements BenchResult {
     public RaidReport {
         disk = List.copyOf(disk);
         stored = List.copyOf(stored);
@@ -84,7 +86,7 @@ public record RaidReport(
                         .collect(Collectors.joining(" ")));
     }
 
-    /** For people. */
+    @Override
     public String text() {
         return line("disk", disk)
                 + line("chunks written", stored)

@@ -4,9 +4,8 @@ import io.quorate.cli.bench.load.LogAppends;
 import io.quorate.cli.bench.measure.MachineCpu;
 import io.quorate.cli.bench.measure.Median;
 import io.quorate.cli.bench.measure.PlainFile;
+import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.local.NodeProcesses;
-import io.quorate.cli.process.ProcessCluster;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -65,32 +64,25 @@ public final class TierBenchmark {
 
     private final StripeForm form;
     private final Extent extent;
-    private final List<String> jvmArgs;
     private final Consumer<String> progress;
 
-    public TierBenchmark(StripeForm form, Extent extent, List<String> jvmArgs, Consumer<String> progress) {
+    public TierBenchmark(StripeForm form, Extent extent, Consumer<String> progress) {
         this.form = form;
         this.extent = extent;
-        this.jvmArgs = List.copyOf(jvmArgs);
         this.progress = progress;
     }
 
-    /**
-     * Measures, and leaves nothing running.
-     *
-     * @param directory for the files of the nodes; must be new or empty
-     * @param keep whether the files stay
-     */
-    public TierReport run(Path directory, boolean keep) throws IOException, InterruptedException {
+    /** Measures, and leaves nothing running. */
+    public TierReport run(LaunchSettings launch) throws IOException, InterruptedException {
+        Path directory = launch.directory();
         int all = Math.max(VOTERS, form.redundancy().width());
-        try (NodeProcesses nodes = new NodeProcesses(ProcessCluster.open(directory, keep), all, jvmArgs, "");
-                ClusterAdmin admin =
-                        new ClusterAdmin(nodes.addresses(VOTERS), Optional.empty(), PATIENCE, line -> {})) {
+        try (NodeProcesses nodes = launch.nodes(all, "");
+                ClusterAdmin admin = nodes.admin(VOTERS, PATIENCE, line -> {})) {
             progress.accept("starting " + all + " nodes");
             nodes.found(admin, VOTERS, all);
-            admin.createShard(SHARD, KvApplication.NAME, NodeProcesses.ids(1, VOTERS), VOTERS);
-            admin.changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, "bench"));
-            int sealed = fill(admin, nodes.addresses(VOTERS));
+            admin.typed().createShard(SHARD, KvApplication.NAME, NodeProcesses.ids(1, VOTERS), VOTERS);
+            admin.typed().changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, "bench"));
+            int sealed = fill(admin, nodes);
             try (ClusterObjects objects = admin.objects(SHARD)) {
                 return measure(objects, directory, sealed, followersCopy(admin, nodes));
             }
@@ -98,11 +90,10 @@ public final class TierBenchmark {
     }
 
     /** Writes to one key, so that the state is small, up to the middle of a segment. Returns how many are sealed before that one. */
-    private int fill(ClusterAdmin admin, List<String> servers) throws InterruptedException {
+    private int fill(ClusterAdmin admin, NodeProcesses nodes) throws InterruptedException {
         int sealed = extent.segments * (extent.practice + extent.rounds);
         long wanted = sealed * SEGMENT_BYTES + SEGMENT_BYTES / 2;
-        try (QuorateClient client = QuorateClient.create(
-                ClientConfig.of(servers.toArray(String[]::new)).withTimeout(PATIENCE))) {
+        try (QuorateClient client = nodes.client(VOTERS, PATIENCE)) {
             int outstanding = Math.max(1, Math.min(MOST_OUTSTANDING, OUTSTANDING_BYTES / extent.valueBytes));
             LogAppends appends = LogAppends.toOneKey(client.shard(SHARD), extent.valueBytes, outstanding);
             long entries = 0;
@@ -116,12 +107,12 @@ public final class TierBenchmark {
     }
 
     private static long heldBytes(ClusterAdmin admin) {
-        return admin.slots(SHARD).path("slots").path(0).path("heldBytes").asLong();
+        return admin.typed().slots(SHARD).get(0).heldBytes();
     }
 
     /** Its files, oldest first: as old as the leader's, and read by nobody else. */
     private static List<Path> followersCopy(ClusterAdmin admin, NodeProcesses nodes) throws IOException {
-        boolean firstLeads = admin.leader(SHARD).path("address").asText().equals(nodes.address(1));
+        boolean firstLeads = admin.typed().leader(SHARD).address().equals(nodes.address(1));
         try (Stream<Path> files =
                 Files.walk(nodes.dataDirectory(firstLeads ? 2 : 1).resolve("committed"))) {
             return files.filter(file -> file.toString().endsWith(".wal"))

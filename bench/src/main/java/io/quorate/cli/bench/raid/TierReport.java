@@ -1,6 +1,7 @@
 package io.quorate.cli.bench.raid;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.measure.Median;
 import java.util.List;
 import java.util.Locale;
@@ -25,7 +26,8 @@ public record TierReport(
         List<Double> copied,
         List<Double> stored,
         List<Double> warmup,
-        double busyCores) {
+        double busyCores)
+        implements BenchResult {
     public TierReport {
         disk = List.copyOf(disk);
         copied = List.copyOf(copied);
@@ -45,7 +47,7 @@ public record TierReport(
         return Median.of(copied) / Median.of(disk);
     }
 
-    /** For people. */
+    @Override
     public String text() {
         return RaidReport.line("disk", disk)
                 + RaidReport.line("  beside reading", copied)

@@ -37,7 +37,7 @@ public final class BareRatis implements SystemUnderTest {
 
     @Override
     public RunningSystem start(LaunchSettings settings) throws IOException, InterruptedException {
-        ProcessCluster cluster = ProcessCluster.open(settings.directory(), settings.keepFiles());
+        ProcessCluster cluster = settings.processes();
         try {
             String peers = RatisPeers.onLoopback(FreePorts.pick(SERVERS));
             for (ChildProcess server : startServers(cluster, peers, settings)) {

@@ -12,20 +12,19 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** A comparison with other systems as one self-contained HTML page. Each system has the same colour in every plot. */
-public final class ComparePage {
+public final class ComparePage extends ReportPage {
     private final CompareResult result;
-    private final Markup page = new Markup();
 
     private ComparePage(CompareResult result) {
         this.result = result;
     }
 
     public static String html(CompareResult result) {
-        return "<!DOCTYPE html>\n" + new ComparePage(result).write();
+        return new ComparePage(result).render("Quorate bench: compare");
     }
 
-    private Markup write() {
-        HtmlReport.begin(page, "Quorate bench: compare");
+    @Override
+    void write() {
         page.element("h1", "Replicated writes, system by system");
         page.element("p", result.startedAt() + " \u00b7 " + result.machine(), "class", "muted");
         result.problems()
@@ -39,7 +38,7 @@ public final class ComparePage {
         }
         page.element("h2", "Method and remaining differences").open("ul");
         result.conditions().forEach(condition -> page.element("li", condition));
-        return page.close("ul").close("main").close("body").close("html");
+        page.close("ul");
     }
 
     private void plots(List<TrialResult> trials) {
@@ -68,14 +67,12 @@ public final class ComparePage {
 
     private void throughput(ComparePhase phase, List<TrialResult> trials) {
         String title = phase.title() + ": throughput";
-        page.open("figure").element("figcaption", title).open("p", "class", "legend");
+        List<String> legend = new ArrayList<>();
         List<LineChart.Line> lines = new ArrayList<>();
         long highest = 0;
         for (TrialResult trial : trials) {
             PutFigures load = trial.loads().get(phase);
-            page.open("span", "class", style(trial)).open("i").close("i");
-            page.text(trial.system() + " " + Figures.count(load.perSecond()) + "/s")
-                    .close("span");
+            legend.add(trial.system() + " " + Figures.count(load.perSecond()) + "/s");
             List<LineChart.Point> points = IntStream.range(0, load.series().size())
                     .mapToObj(second ->
                             new LineChart.Point(second + 1, load.series().get(second)))
@@ -86,9 +83,7 @@ public final class ComparePage {
         LineChart.Axis x =
                 new LineChart.Axis(Scale.exact(1, lines.get(0).points().size()), "seconds", Figures::count);
         LineChart.Axis y = new LineChart.Axis(Scale.linear(0, highest), "appends per second", Figures::count);
-        page.close("p")
-                .add(new LineChart(title, x, y, lines, Double.NaN).markup())
-                .close("figure");
+        figure(title, legend, i -> style(trials.get(i)), new LineChart(title, x, y, lines, Double.NaN).markup());
     }
 
     private void ranges(String title, List<TrialResult> trials, Function<TrialResult, List<Double>> millis) {
@@ -108,19 +103,7 @@ public final class ComparePage {
             highest = Math.max(highest, max);
         }
         RowChart chart = new RowChart(title, Scale.linear(0, highest), "milliseconds", Figures::count, rows);
-        page.open("figure").element("figcaption", title).add(chart.markup()).close("figure");
-    }
-
-    private void table(List<List<String>> rows) {
-        page.open("div", "class", "scroll", "style", "margin-top: 16px").open("table");
-        for (int row = 0; row < rows.size(); row++) {
-            page.open("tr");
-            for (String cell : rows.get(row)) {
-                page.element(row == 0 ? "th" : "td", cell);
-            }
-            page.close("tr");
-        }
-        page.close("table").close("div");
+        figure(title, List.of(), ReportCharts::style, chart.markup());
     }
 
     private static String style(TrialResult trial) {

@@ -7,22 +7,16 @@ import io.quorate.cli.bench.measure.LatencySummary;
 import io.quorate.cli.bench.measure.ProcessCpu;
 import io.quorate.cli.bench.measure.RunResult;
 import io.quorate.cli.bench.measure.SystemSummary;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** A comparison as one HTML page with charts, complete in itself. */
-public final class HtmlReport {
-    private static final String STYLE = "report.css";
+public final class HtmlReport extends ReportPage {
 
     private final Comparison comparison;
     private final ReportHeader header;
     private final ReportCharts charts;
-    private final Markup page = new Markup();
 
     private HtmlReport(Comparison comparison, ReportHeader header) {
         this.comparison = comparison;
@@ -31,14 +25,13 @@ public final class HtmlReport {
     }
 
     public static String of(Comparison comparison, ReportHeader header) {
-        HtmlReport report = new HtmlReport(comparison, header);
-        report.write();
-        return "<!DOCTYPE html>\n" + report.page;
+        String kind = comparison.subject().workload().kind().label();
+        return new HtmlReport(comparison, header).render("Quorate bench: " + kind);
     }
 
-    private void write() {
+    @Override
+    void write() {
         SystemSummary subject = comparison.subject();
-        begin(page, "Quorate bench: " + subject.workload().kind().label());
         page.element("h1", subject.system() + ": " + subject.workload().kind().label());
         page.element("p", Figures.workload(subject.workload()), "class", "lead");
         page.element(
@@ -49,18 +42,6 @@ public final class HtmlReport {
         tiles(subject);
         cards(subject);
         runs();
-        page.close("main").close("body").close("html");
-    }
-
-    /** Writes the head, and opens html, body and main. */
-    static void begin(Markup page, String title) {
-        page.open("html", "lang", "en", "xmlns", "http://www.w3.org/1999/xhtml");
-        page.open("head").empty("meta", "charset", "utf-8");
-        page.empty("meta", "name", "viewport", "content", "width=device-width, initial-scale=1");
-        page.empty("meta", "name", "color-scheme", "content", "light dark");
-        page.element("title", title);
-        page.element("style", style()).close("head");
-        page.open("body").open("main");
     }
 
     private void tiles(SystemSummary subject) {
@@ -111,39 +92,16 @@ public final class HtmlReport {
     }
 
     private void card(String title, List<String> legend, Markup chart) {
-        page.open("figure").element("figcaption", title);
-        if (legend.size() > 1) {
-            page.open("p", "class", "legend");
-            for (int i = 0; i < legend.size(); i++) {
-                page.open("span", "class", ReportCharts.style(i)).open("i").close("i");
-                page.text(legend.get(i)).close("span");
-            }
-            page.close("p");
-        }
-        page.add(chart).close("figure");
+        figure(title, legend.size() > 1 ? legend : List.of(), ReportCharts::style, chart);
     }
 
     private void runs() {
-        page.element("h2", "Runs").open("div", "class", "scroll").open("table");
-        row(
-                "th",
-                List.of(
-                        "system",
-                        "round",
-                        "per second",
-                        "p50 ms",
-                        "p90 ms",
-                        "p99 ms",
-                        "p99.9 ms",
-                        "max ms",
-                        "errors",
-                        "warm-up",
-                        "backlog",
-                        "leader's cores",
-                        "all cores",
-                        "others' cores"));
-        comparison.runs().forEach(run -> row("td", cells(run)));
-        page.close("table").close("div").element("h2", "Systems").open("dl");
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(TextReport.headings("run", "backlog", "leader's cores", "all cores", "others' cores"));
+        comparison.runs().forEach(run -> rows.add(cells(run)));
+        page.element("h2", "Runs");
+        table(rows);
+        page.element("h2", "Systems").open("dl");
         for (SystemSummary system : comparison.systems()) {
             page.element("dt", system.system());
             page.element("dd", header.descriptionOf(system.system()));
@@ -154,25 +112,13 @@ public final class HtmlReport {
     }
 
     private static List<String> cells(RunResult run) {
-        LatencySummary latency = run.measured().latency();
         Optional<ProcessCpu> leader = run.cpu().processes().stream()
                 .filter(p -> ReportCharts.leads(run, p))
                 .findFirst();
-        List<String> cells = new ArrayList<>();
-        cells.add(run.system());
-        cells.add(String.valueOf(run.round()));
-        cells.add(Figures.count(run.entriesPerSecond()));
-        cells.add(Figures.millis(latency.p50Millis()));
-        cells.add(Figures.millis(latency.p90Millis()));
-        cells.add(Figures.millis(latency.p99Millis()));
-        cells.add(Figures.millis(latency.p999Millis()));
-        cells.add(Figures.millis(latency.maxMillis()));
-        cells.add(Figures.count(run.measured().errorCount()));
-        cells.add(Figures.seconds(run.measured().warmupSeconds())
-                + (run.measured().steady() ? "" : ", NOT steady")
-                + (run.leaderChanged() ? "; leader changed" : ""));
+        List<String> cells = TextReport.cells(run);
         cells.add(Figures.count(run.measured().maxBacklog()));
-        cells.add(leader.map(p -> Figures.cores(p.cores())).orElse("?"));
+        cells.add(leader.map(p -> Figures.cores(p.cores())).orElse("?")
+                + (run.leaderChanged() ? "; leader changed" : ""));
         cells.add(Figures.cores(run.cpu().totalCores()));
         cells.add(
                 run.cpu().otherCores().isPresent()
@@ -181,41 +127,17 @@ public final class HtmlReport {
         return cells;
     }
 
-    private void row(String cell, List<String> texts) {
-        page.open("tr");
-        texts.forEach(text -> page.element(cell, text));
-        page.close("tr");
-    }
-
     private void errors() {
-        if (comparison.runs().stream().allMatch(r -> r.measured().errorCount() == 0)) {
-            return;
-        }
-        page.element("h2", "Errors").open("div", "class", "scroll").open("table");
-        row("th", List.of("system", "round", "kind", "count", "the first"));
+        List<List<String>> rows = new ArrayList<>(List.of(List.of("run", "kind", "count", "the first")));
         for (RunResult run : comparison.runs()) {
+            String name = run.system() + " " + run.round();
             for (ErrorCount error : run.measured().errors()) {
-                row(
-                        "td",
-                        List.of(
-                                run.system(),
-                                String.valueOf(run.round()),
-                                error.kind(),
-                                Figures.count(error.count()),
-                                error.example()));
+                rows.add(List.of(name, error.kind(), Figures.count(error.count()), error.example()));
             }
         }
-        page.close("table").close("div");
-    }
-
-    private static String style() {
-        try (InputStream in = HtmlReport.class.getResourceAsStream(STYLE)) {
-            if (in == null) {
-                throw new IllegalStateException("resource " + STYLE + " is missing beside " + HtmlReport.class);
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read resource " + STYLE, e);
+        if (rows.size() > 1) {
+            page.element("h2", "Errors");
+            table(rows);
         }
     }
 }

@@ -64,12 +64,7 @@ public final class JsonReport {
         header.settings().getOrDefault(system.system(), Map.of()).forEach(node.putObject("settings")::put);
         workload(node, system.workload());
         rates(node, system.workload(), system.entriesPerSecond(), system.requestsPerSecond());
-        node.put("meanMillis", rounded(system.latency(LatencySummary::meanMillis)));
-        node.put("p50Millis", rounded(system.latency(LatencySummary::p50Millis)));
-        node.put("p90Millis", rounded(system.latency(LatencySummary::p90Millis)));
-        node.put("p99Millis", rounded(system.latency(LatencySummary::p99Millis)));
-        node.put("p999Millis", rounded(system.latency(LatencySummary::p999Millis)));
-        node.put("maxMillis", rounded(system.maxMillis()));
+        latency(node, system.latency());
         node.put("errors", system.errorCount());
         node.put("steady", system.steady());
         node.put("warmupSeconds", rounded(system.warmupSeconds()));
@@ -88,12 +83,7 @@ public final class JsonReport {
         workload(node, run.workload());
         rates(node, run.workload(), run.entriesPerSecond(), measured.requestsPerSecond());
         node.put("count", latency.count());
-        node.put("meanMillis", rounded(latency.meanMillis()));
-        node.put("p50Millis", rounded(latency.p50Millis()));
-        node.put("p90Millis", rounded(latency.p90Millis()));
-        node.put("p99Millis", rounded(latency.p99Millis()));
-        node.put("p999Millis", rounded(latency.p999Millis()));
-        node.put("maxMillis", rounded(latency.maxMillis()));
+        latency(node, latency);
         node.put("errors", measured.errorCount());
         node.set("errorsByKind", errors(measured.errors()));
         node.put("steady", measured.steady());
@@ -110,6 +100,15 @@ public final class JsonReport {
         node.set("warmupSeries", series(run, measured.warmupSeries()));
         node.set("series", series(run, measured.series()));
         return node;
+    }
+
+    private static void latency(ObjectNode node, LatencySummary latency) {
+        node.put("meanMillis", rounded(latency.meanMillis()));
+        node.put("p50Millis", rounded(latency.p50Millis()));
+        node.put("p90Millis", rounded(latency.p90Millis()));
+        node.put("p99Millis", rounded(latency.p99Millis()));
+        node.put("p999Millis", rounded(latency.p999Millis()));
+        node.put("maxMillis", rounded(latency.maxMillis()));
     }
 
     private static void workload(ObjectNode node, Workload workload) {

@@ -4,6 +4,7 @@ import io.quorate.cli.bench.load.ErrorCount;
 import io.quorate.cli.bench.measure.Comparison;
 import io.quorate.cli.bench.measure.CpuSplit;
 import io.quorate.cli.bench.measure.LatencySummary;
+import io.quorate.cli.bench.measure.MeasuredRun;
 import io.quorate.cli.bench.measure.ProcessCpu;
 import io.quorate.cli.bench.measure.RunResult;
 import io.quorate.cli.bench.measure.SystemSummary;
@@ -11,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 /** A comparison as text for a terminal. */
 public final class TextReport {
@@ -18,7 +21,7 @@ public final class TextReport {
     private static final double BUSY_SHARE = 0.15;
 
     private static final List<String> HEAD =
-            List.of("", "per second", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms", "errors", "warm-up");
+            List.of("per second", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms", "errors", "warm-up");
 
     private TextReport() {}
 
@@ -71,36 +74,37 @@ public final class TextReport {
     }
 
     private static List<List<String>> rows(Comparison comparison) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(HEAD);
+        List<List<String>> rows = new ArrayList<>(List.of(headings("")));
         for (SystemSummary system : comparison.systems()) {
-            for (RunResult run : system.runs()) {
-                LatencySummary latency = run.measured().latency();
-                rows.add(List.of(
-                        run.system() + " " + run.round(),
-                        Figures.count(run.entriesPerSecond()),
-                        Figures.millis(latency.p50Millis()),
-                        Figures.millis(latency.p90Millis()),
-                        Figures.millis(latency.p99Millis()),
-                        Figures.millis(latency.p999Millis()),
-                        Figures.millis(latency.maxMillis()),
-                        Figures.count(run.measured().errorCount()),
-                        warmup(run)));
-            }
+            system.runs().forEach(run -> rows.add(cells(run)));
             if (system.runs().size() > 1) {
-                rows.add(List.of(
-                        system.system() + " median",
-                        Figures.count(system.entriesPerSecond()),
-                        Figures.millis(system.latency(LatencySummary::p50Millis)),
-                        Figures.millis(system.latency(LatencySummary::p90Millis)),
-                        Figures.millis(system.latency(LatencySummary::p99Millis)),
-                        Figures.millis(system.latency(LatencySummary::p999Millis)),
-                        Figures.millis(system.maxMillis()),
-                        Figures.count(system.errorCount()),
-                        ""));
+                String name = system.system() + " median";
+                rows.add(cells(name, system.entriesPerSecond(), system.latency(), system.errorCount(), ""));
             }
         }
         return rows;
+    }
+
+    /** Returns the headings of {@link #cells}, between a first one and further ones. */
+    static List<String> headings(String first, String... more) {
+        return Stream.of(List.of(first), HEAD, List.of(more))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns a run's row, to which the caller may add. */
+    static List<String> cells(RunResult run) {
+        MeasuredRun measured = run.measured();
+        String name = run.system() + " " + run.round();
+        return cells(name, run.entriesPerSecond(), measured.latency(), measured.errorCount(), warmup(run));
+    }
+
+    private static List<String> cells(String name, double rate, LatencySummary times, long errors, String warmup) {
+        List<String> cells = new ArrayList<>(List.of(name, Figures.count(rate)));
+        DoubleStream.of(times.p50Millis(), times.p90Millis(), times.p99Millis(), times.p999Millis(), times.maxMillis())
+                .forEach(millis -> cells.add(Figures.millis(millis)));
+        cells.addAll(List.of(Figures.count(errors), warmup));
+        return cells;
     }
 
     private static String warmup(RunResult run) {

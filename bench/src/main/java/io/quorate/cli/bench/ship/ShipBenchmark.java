@@ -1,17 +1,17 @@
 package io.quorate.cli.bench.ship;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.bench.load.LogAppends;
 import io.quorate.cli.bench.measure.PlainFile;
 import io.quorate.cli.bench.ship.ShipReport.Following;
 import io.quorate.cli.bench.ship.ShipReport.Round;
+import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.local.NodeProcesses;
-import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminReplies;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ShardRestore;
@@ -49,7 +49,6 @@ public final class ShipBenchmark {
     private static final long POLL_MILLIS = 100;
 
     private final Load load;
-    private final List<String> jvmArgs;
     private final Consumer<String> progress;
 
     /**
@@ -64,27 +63,19 @@ public final class ShipBenchmark {
 
     private record Restore(double durableSeconds, double openSeconds) {}
 
-    /** @param jvmArgs of each node */
-    public ShipBenchmark(Load load, List<String> jvmArgs, Consumer<String> progress) {
+    public ShipBenchmark(Load load, Consumer<String> progress) {
         this.load = load;
-        this.jvmArgs = List.copyOf(jvmArgs);
         this.progress = progress;
     }
 
-    /**
-     * Measures, and leaves nothing running.
-     *
-     * @param directory for the files of the nodes; must be new or empty
-     * @param keep whether the files stay
-     */
-    public ShipReport run(Path directory, boolean keep) throws IOException, InterruptedException {
-        try (NodeProcesses nodes = new NodeProcesses(ProcessCluster.open(directory, keep), NODES, jvmArgs, "");
-                ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, line -> {});
-                QuorateClient client =
-                        QuorateClient.create(ClientConfig.of(nodes.address(1)).withTimeout(PATIENCE))) {
-            nodes.launchAll(NODES);
-            admin.init(NODES);
-            admin.createShard(PRIMARY, LogApplication.NAME, List.of(new NodeId("n1")), 1);
+    /** Measures, and leaves nothing running. */
+    public ShipReport run(LaunchSettings launch) throws IOException, InterruptedException {
+        Path directory = launch.directory();
+        try (NodeProcesses nodes = launch.nodes(NODES, "");
+                ClusterAdmin admin = nodes.admin(NODES, PATIENCE, line -> {});
+                QuorateClient client = nodes.client(1, PATIENCE)) {
+            nodes.found(admin, NODES, NODES);
+            admin.typed().createShard(PRIMARY, LogApplication.NAME, List.of(new NodeId("n1")), 1);
             attach(admin, nodes.address(2), directory.resolve(ARCHIVE));
             progress.accept("appending " + load.entries() + " entries");
             append(client.shard(PRIMARY), done -> done < load.entries());
@@ -122,23 +113,23 @@ public final class ShipBenchmark {
     }
 
     private static void attachPaused(ClusterAdmin admin, String slot, String target) throws InterruptedException {
-        JsonNode created =
-                admin.changeSlot(PRIMARY, new SlotCommand(Operation.CREATE, slot, Lsn.ZERO, 0, target, false));
-        awaitApplied(admin, slot, created.path("lsn").asLong());
-        admin.changeSlot(PRIMARY, SlotCommand.of(Operation.PAUSE, slot));
+        AdminReplies.Logged created =
+                admin.typed().changeSlot(PRIMARY, new SlotCommand(Operation.CREATE, slot, Lsn.ZERO, 0, target, false));
+        awaitApplied(admin, slot, created.lsn().value());
+        admin.typed().changeSlot(PRIMARY, SlotCommand.of(Operation.PAUSE, slot));
     }
 
     /** The standby of the last one stays. */
     private List<Round> rounds(ClusterAdmin admin, Path directory) throws IOException, InterruptedException {
         progress.accept("archiving them");
         resume(admin, ARCHIVE);
-        admin.changeSlot(PRIMARY, SlotCommand.of(Operation.DROP, ARCHIVE));
+        admin.typed().changeSlot(PRIMARY, SlotCommand.of(Operation.DROP, ARCHIVE));
         Archive archive = Archive.find(new DirectoryArchiveStore(directory.resolve(ARCHIVE)))
                 .orElseThrow();
         List<Round> rounds = new ArrayList<>();
         for (int round = 1; round <= load.rounds(); round++) {
             if (round > 1) {
-                admin.changeSlot(PRIMARY, SlotCommand.of(Operation.DROP, copy(round - 1)));
+                admin.typed().changeSlot(PRIMARY, SlotCommand.of(Operation.DROP, copy(round - 1)));
                 admin.removeShard(new ShardId(copy(round - 1)));
             }
             progress.accept("round " + round + "/" + load.rounds());
@@ -167,36 +158,36 @@ public final class ShipBenchmark {
     }
 
     private static void createStandby(ClusterAdmin admin, ShardId name) {
-        admin.createStandby(name, LogApplication.NAME, List.of(new NodeId("n2")), 1);
+        admin.typed().createStandby(name, LogApplication.NAME, List.of(new NodeId("n2")), 1);
     }
 
     /** Seconds until the target of a paused slot has all that there is. */
     private static double resume(ClusterAdmin admin, String slot) throws InterruptedException {
         long last = last(admin);
         long begin = System.nanoTime();
-        admin.changeSlot(PRIMARY, SlotCommand.of(Operation.RESUME, slot));
+        admin.typed().changeSlot(PRIMARY, SlotCommand.of(Operation.RESUME, slot));
         awaitApplied(admin, slot, last);
         return (System.nanoTime() - begin) / 1e9;
     }
 
     private static long last(ClusterAdmin admin) {
-        return admin.leader(PRIMARY).path("appliedLsn").asLong();
+        return admin.typed().leader(PRIMARY).appliedLsn();
     }
 
-    private static JsonNode standby(ClusterAdmin admin, String name) {
-        for (JsonNode slot : admin.slots(PRIMARY).path("slots")) {
-            if (slot.path("name").asText().equals(name)) {
-                return slot.path("standby");
-            }
-        }
-        throw new IllegalStateException("slot " + name + " is gone");
+    /** Empty until the leader has begun to send. */
+    private static Optional<StandbyProgress> standby(ClusterAdmin admin, String name) {
+        return admin.typed().slots(PRIMARY).stream()
+                .filter(slot -> slot.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("slot " + name + " is gone"))
+                .standby();
     }
 
     private static void awaitApplied(ClusterAdmin admin, String slot, long lsn) throws InterruptedException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         long furthest = 0;
         long applied;
-        while ((applied = standby(admin, slot).path("applied").asLong()) < lsn) {
+        while ((applied = standby(admin, slot).map(StandbyProgress::applied).orElse(0L)) < lsn) {
             if (applied > furthest) {
                 furthest = applied;
                 deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -214,7 +205,8 @@ public final class ShipBenchmark {
         Thread watch = new Thread(() -> {
             try {
                 while (true) {
-                    lags.add(standby(admin, slot).path("lagMillis").asDouble());
+                    Optional<Long> lag = standby(admin, slot).flatMap(StandbyProgress::lagMillis);
+                    lags.add((double) lag.orElse(0L));
                     TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 }
             } catch (InterruptedException over) {

@@ -1,6 +1,7 @@
 package io.quorate.cli.bench.ship;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.measure.Median;
 import java.util.List;
 import java.util.Locale;
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
  * @param entries that the standby received in each round
  * @param valueBytes of each
  */
-public record ShipReport(long entries, int valueBytes, List<Round> rounds, Following following) {
+public record ShipReport(long entries, int valueBytes, List<Round> rounds, Following following) implements BenchResult {
     /**
      * @param shipSeconds from resuming the slot of a standby until it had applied them
      * @param restoreSeconds from asking for a shard until it had applied them from an archive, and that was durable
@@ -56,7 +57,7 @@ public record ShipReport(long entries, int valueBytes, List<Round> rounds, Follo
         return String.format(Locale.ROOT, "%,.1f MB/s (rounds: %s)", megabytes / median(seconds), each);
     }
 
-    /** For people. */
+    @Override
     public String text() {
         return String.format(
                 Locale.ROOT,

@@ -1,5 +1,7 @@
 package io.quorate.cli.bench.system;
 
+import io.quorate.cli.local.NodeProcesses;
+import io.quorate.cli.process.ProcessCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -15,5 +17,15 @@ public record LaunchSettings(Path directory, boolean keepFiles, List<String> jvm
     public LaunchSettings {
         Objects.requireNonNull(directory, "directory");
         jvmArgs = List.copyOf(jvmArgs);
+    }
+
+    /** Takes the directory. Closing the result ends its processes. */
+    public ProcessCluster processes() {
+        return ProcessCluster.open(directory, keepFiles);
+    }
+
+    /** As {@link #processes}, for so many nodes with further lines in their configuration. */
+    public NodeProcesses nodes(int count, String settings) {
+        return new NodeProcesses(processes(), count, jvmArgs, settings);
     }
 }

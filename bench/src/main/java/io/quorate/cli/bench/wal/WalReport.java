@@ -1,5 +1,6 @@
 package io.quorate.cli.bench.wal;
 
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.measure.Median;
 import java.util.List;
 import java.util.Locale;
@@ -12,8 +13,8 @@ import java.util.Locale;
  * @param logBytes of the log that was read and opened
  * @param openMillis to open it, with its last segment unsealed, of each time
  */
-public record WalReport(
-        List<Appends> appends, List<Double> readBytesPerSecond, long logBytes, List<Double> openMillis) {
+public record WalReport(List<Appends> appends, List<Double> readBytesPerSecond, long logBytes, List<Double> openMillis)
+        implements BenchResult {
     /**
      * One round.
      *
@@ -38,7 +39,7 @@ public record WalReport(
         return Median.of(appends.stream().map(Appends::ratio).toList());
     }
 
-    /** For people. */
+    @Override
     public String text() {
         StringBuilder text = new StringBuilder();
         for (Appends round : appends) {

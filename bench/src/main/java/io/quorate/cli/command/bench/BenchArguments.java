@@ -12,16 +12,14 @@ import io.quorate.cli.bench.quorate.Quorate;
 import io.quorate.cli.bench.quorate.QuorateSetup;
 import io.quorate.cli.bench.system.SystemUnderTest;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.Output;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.node.DurationText;
 import io.quorate.cli.node.Preset;
 import io.quorate.cli.setting.Keywords;
-import io.quorate.cli.text.TerminalText;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.topology.Consensus;
 import io.quorate.wal.log.ReadConsistency;
-import java.io.PrintWriter;
-import java.nio.file.Path;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +36,6 @@ public final class BenchArguments {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(35);
     private static final int BASELINE_ROUNDS = 2;
-    static final String STANDARD_OUTPUT = "-";
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
@@ -208,21 +205,8 @@ public final class BenchArguments {
             description = "Entries packed into one value by the caller. Default: ${DEFAULT-VALUE} entry.")
     private int pack;
 
-    @Option(
-            names = "--json",
-            paramLabel = "FILE",
-            arity = "0..1",
-            fallbackValue = STANDARD_OUTPUT,
-            converter = Converters.OutputFile.class,
-            description = "Print one JSON object instead of the table, or write it to a file. Default: only the table.")
-    private Path jsonFile;
-
-    @Option(
-            names = "--html",
-            paramLabel = "FILE",
-            converter = Converters.OutputFile.class,
-            description = "Write a page with charts to this file. Default: none is written.")
-    private Path htmlFile;
+    @Mixin
+    private ReportOutput output;
 
     @Mixin
     private BenchEngines engines;
@@ -230,24 +214,12 @@ public final class BenchArguments {
     @Mixin
     private BenchNodes nodes;
 
-    /** Appends, and prints its table. */
-    void measureAppends() {
-        measure(OperationKind.APPEND, ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY);
-    }
-
-    /** Reads, and prints its table. */
-    void measureReads(ReadConsistency consistency, ReadPreference preference) {
-        measure(OperationKind.READ, consistency, preference);
-    }
-
-    private void measure(OperationKind kind, ReadConsistency consistency, ReadPreference preference) {
-        PrintWriter err = spec.commandLine().getErr();
-        Benchmark benchmark = new Benchmark(options(kind, consistency, preference), line -> {
-            err.println(TerminalText.lines(line));
-            err.flush();
-        });
-        Benchmark.Outcome outcome = BenchNodes.measure(benchmark::run);
-        Output.line(spec, printsJson() ? outcome.json() : outcome.text());
+    /** Measures, prints the result, and returns the exit status. */
+    int measure(OperationKind kind, ReadConsistency consistency, ReadPreference preference)
+            throws IOException, InterruptedException {
+        Benchmark.Outcome outcome = new Benchmark(options(kind, consistency, preference), output::progress).run();
+        output.print(outcome.text(), outcome.json(), outcome::html);
+        return ExitCode.OK.status();
     }
 
     public BenchOptions options(OperationKind kind, ReadConsistency consistency, ReadPreference preference) {
@@ -274,9 +246,7 @@ public final class BenchArguments {
                     plan(),
                     nodes.directory(),
                     nodes.keep(),
-                    nodes.arguments(),
-                    printsJson() ? Optional.empty() : Optional.ofNullable(jsonFile),
-                    Optional.ofNullable(htmlFile));
+                    nodes.arguments());
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
@@ -299,10 +269,6 @@ public final class BenchArguments {
         if (wrong) {
             throw new ParameterException(spec.commandLine(), message);
         }
-    }
-
-    private boolean printsJson() {
-        return jsonFile != null && jsonFile.toString().equals(STANDARD_OUTPUT);
     }
 
     private double arrivals() {

@@ -1,7 +1,12 @@
 package io.quorate.cli.command.bench;
 
+import io.quorate.cli.bench.load.OperationKind;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ReadOptions;
+import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.wal.log.ReadConsistency;
+import java.io.IOException;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -60,13 +65,13 @@ public final class BenchCommand extends CommandGroup {
                 "  quorate bench append --clients 256 --shards 100 --preset many-shards",
                 "  quorate bench append --clients 256 --outstanding 32 --baseline --baseline-pack 1024 --baseline-clients 8"
             })
-    static final class Append implements Runnable {
+    static final class Append implements Callable<Integer> {
         @Mixin
         private BenchArguments arguments;
 
         @Override
-        public void run() {
-            arguments.measureAppends();
+        public Integer call() throws IOException, InterruptedException {
+            return arguments.measure(OperationKind.APPEND, ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY);
         }
     }
 
@@ -86,7 +91,7 @@ public final class BenchCommand extends CommandGroup {
                 "  quorate bench read --clients 64 --read-from secondary",
                 "  quorate bench read --clients 64 --read-from nearest --consistency bounded=2s"
             })
-    static final class Read implements Runnable {
+    static final class Read implements Callable<Integer> {
         @Mixin
         private BenchArguments arguments;
 
@@ -94,8 +99,8 @@ public final class BenchCommand extends CommandGroup {
         private ReadOptions reads;
 
         @Override
-        public void run() {
-            arguments.measureReads(reads.consistency(), reads.preference());
+        public Integer call() throws IOException, InterruptedException {
+            return arguments.measure(OperationKind.READ, reads.consistency(), reads.preference());
         }
     }
 }

@@ -15,9 +15,7 @@ import io.quorate.cli.bench.report.CompareTables;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
-import io.quorate.cli.text.TerminalText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -149,22 +147,8 @@ final class BenchCompareCommand implements Callable<Integer> {
             description = "Where the SOFAJRaft server was built. Default: bench/peers/target in the source tree.")
     private Path peers = Path.of(System.getenv().getOrDefault("QUORATE_HOME", ""), "bench", "peers", "target");
 
-    @Option(
-            names = "--json",
-            paramLabel = "FILE",
-            arity = "0..1",
-            fallbackValue = BenchArguments.STANDARD_OUTPUT,
-            converter = Converters.OutputFile.class,
-            description =
-                    "Print one JSON object instead of the tables, or write it to a file. Default: only the tables.")
-    private Path jsonFile;
-
-    @Option(
-            names = "--html",
-            paramLabel = "FILE",
-            converter = Converters.OutputFile.class,
-            description = "Write a page with plots to this file. Default: none is written.")
-    private Path htmlFile;
+    @Mixin
+    private ReportOutput output;
 
     @Mixin
     private BenchNodes nodes;
@@ -177,7 +161,7 @@ final class BenchCompareCommand implements Callable<Integer> {
     private List<String> quorateJvmArgs = new ArrayList<>();
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException, InterruptedException {
         refuseIf(
                 peerElection.toMillis() < 100 || peerElection.toMillis() > 30_000,
                 "--peer-election-timeout must be from 100ms to 30s, but is " + peerElection.toMillis() + "ms");
@@ -185,7 +169,9 @@ final class BenchCompareCommand implements Callable<Integer> {
         refuseIf(
                 systems.contains(ComparedSystem.ETCD) && !stateMachines.contains(ComparedState.ROCKSDB),
                 "etcd cannot run without its store: add rocksdb to --state-machines");
-        return BenchNodes.measure(() -> report(compare())).status();
+        CompareResult result = compare();
+        output.print(CompareTables.text(result), Output.toJson(result), () -> ComparePage.html(result));
+        return (result.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED).status();
     }
 
     private CompareResult compare() throws IOException, InterruptedException {
@@ -209,7 +195,7 @@ final class BenchCompareCommand implements Callable<Integer> {
                 .toList();
         List<String> conditions = new ArrayList<>(CompareConditions.of(plan, chosen));
         if (systems.isEmpty()) {
-            missing.values().forEach(this::progress);
+            missing.values().forEach(output::progress);
             missing.values().forEach(reason -> conditions.add("Left out: " + reason + "."));
         }
         String startedAt = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
@@ -218,7 +204,7 @@ final class BenchCompareCommand implements Callable<Integer> {
             for (ComparedSystem system : chosen) {
                 if (system != ComparedSystem.ETCD || state != ComparedState.NONE) {
                     String directory = nodes.directory(system + "-" + state).toString();
-                    trials.add(new CompareTrial(system, state, plan, directory, nodes.keep()).run(this::progress));
+                    trials.add(new CompareTrial(system, state, plan, directory, nodes.keep()).run(output::progress));
                 }
             }
         }
@@ -237,26 +223,6 @@ final class BenchCompareCommand implements Callable<Integer> {
             missing.put(ComparedSystem.ETCD, "there is no etcd on the PATH");
         }
         return missing;
-    }
-
-    private ExitCode report(CompareResult result) throws IOException {
-        Output.line(spec, printsJson() ? Output.toJson(result) : CompareTables.text(result));
-        if (jsonFile != null && !printsJson()) {
-            Files.writeString(jsonFile, Output.toJson(result) + "\n");
-        }
-        if (htmlFile != null) {
-            Files.writeString(htmlFile, ComparePage.html(result));
-        }
-        return result.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
-    }
-
-    private boolean printsJson() {
-        return jsonFile != null && jsonFile.toString().equals(BenchArguments.STANDARD_OUTPUT);
-    }
-
-    private void progress(String line) {
-        spec.commandLine().getErr().println(TerminalText.message(line));
-        spec.commandLine().getErr().flush();
     }
 
     private void refuseIf(boolean wrong, String message) {

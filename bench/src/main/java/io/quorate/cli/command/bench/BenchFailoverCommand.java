@@ -4,22 +4,18 @@ import io.quorate.cli.bench.failover.Disturbance;
 import io.quorate.cli.bench.failover.FailoverBenchmark;
 import io.quorate.cli.bench.failover.FailoverComparison;
 import io.quorate.cli.bench.failover.FailoverReport;
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
 import io.quorate.cli.node.Preset;
 import io.quorate.topology.Consensus;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Gaps without acknowledgements. */
 @Command(
@@ -30,19 +26,12 @@ import picocli.CommandLine.Spec;
             "One client appends 1,000 times a second. Each round begins when all voters have caught up; its gap is the longest time"
                     + " between two acknowledgements."
         },
-        sortOptions = false,
         footer = {
             "  quorate bench failover --disturbance kill --rounds 20",
             "  quorate bench failover --consensus raft,paxos",
             "  quorate bench failover --disturbance transfer --json"
         })
-final class BenchFailoverCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
-    @Mixin
-    private Output output;
-
+final class BenchFailoverCommand extends MeasuringCommand {
     @Option(
             names = "--disturbance",
             paramLabel = "KIND",
@@ -90,34 +79,18 @@ final class BenchFailoverCommand implements Callable<Integer> {
     private BenchNodes nodes;
 
     @Override
-    public Integer call() {
-        FailoverBenchmark benchmark = benchmark();
+    BenchResult measure() throws IOException, InterruptedException {
+        FailoverBenchmark benchmark =
+                checked("", () -> new FailoverBenchmark(disturbance, rounds, warmup, calm, preset, output::progress));
         List<Consensus> measured = engines.withLeader();
         if (measured.size() == 1) {
-            FailoverReport report = measure(benchmark, measured.get(0), "failover");
-            output.print(report, report.text());
-        } else {
-            Map<String, FailoverReport> reports = new LinkedHashMap<>();
-            for (Consensus engine : measured) {
-                output.progress("measuring " + engine);
-                reports.put(engine.engine(), measure(benchmark, engine, "failover-" + engine.engine()));
-            }
-            FailoverComparison comparison = new FailoverComparison(reports);
-            output.print(comparison, comparison.text());
+            return benchmark.run(measured.get(0), nodes.launch("failover"));
         }
-        return ExitCode.OK.status();
-    }
-
-    private FailoverReport measure(FailoverBenchmark benchmark, Consensus engine, String directory) {
-        return BenchNodes.measure(() -> benchmark.run(engine, nodes.directory(directory), nodes.keep()));
-    }
-
-    private FailoverBenchmark benchmark() {
-        try {
-            return new FailoverBenchmark(
-                    disturbance, rounds, warmup, calm, preset, nodes.arguments(), output::progress);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        Map<String, FailoverReport> reports = new LinkedHashMap<>();
+        for (Consensus engine : measured) {
+            output.progress("measuring " + engine);
+            reports.put(engine.engine(), benchmark.run(engine, nodes.launch("failover-" + engine.engine())));
         }
+        return new FailoverComparison(reports);
     }
 }

@@ -1,12 +1,10 @@
 package io.quorate.cli.command.bench;
 
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.quorate.GossipBenchmark;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
-import io.quorate.cli.process.ProcessCluster;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,12 +18,8 @@ import picocli.CommandLine.Option;
             "Writes to three node processes at once, first as fast as they answer, then at half that rate while probes are timed. Then"
                     + " it kills one node, writes a backlog to the other two, and starts the node again."
         },
-        sortOptions = false,
         footer = {"  quorate bench gossip", "  quorate bench gossip --entries 100000 --duration 5s --json"})
-final class BenchGossipCommand implements Callable<Integer> {
-    @Mixin
-    private Output output;
-
+final class BenchGossipCommand extends MeasuringCommand {
     @Option(
             names = "--entries",
             paramLabel = "N",
@@ -54,11 +48,8 @@ final class BenchGossipCommand implements Callable<Integer> {
     private BenchNodes nodes;
 
     @Override
-    public Integer call() {
+    BenchResult measure() throws IOException, InterruptedException {
         GossipBenchmark benchmark = new GossipBenchmark(entries, valueBytes, duration, output::progress);
-        GossipBenchmark.Report report = BenchNodes.measure(
-                () -> benchmark.run(ProcessCluster.open(nodes.directory("gossip"), nodes.keep()), nodes.arguments()));
-        output.print(report, report.text());
-        return ExitCode.OK.status();
+        return benchmark.run(nodes.launch("gossip"));
     }
 }

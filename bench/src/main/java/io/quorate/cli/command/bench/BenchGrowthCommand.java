@@ -1,24 +1,18 @@
 package io.quorate.cli.command.bench;
 
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.quorate.GrowthBenchmark;
 import io.quorate.cli.bench.quorate.GrowthReport;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
 import io.quorate.cli.node.Preset;
-import io.quorate.cli.process.ProcessCluster;
 import io.quorate.topology.Consensus;
-import java.nio.file.Path;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** What more keys or more shards cost. */
 @Command(
@@ -29,18 +23,11 @@ import picocli.CommandLine.Spec;
             "Each step writes all keys to three nodes, and overwrites random ones with 256 outstanding. After a checkpoint, it measures the idle"
                     + " nodes, and kills and restarts one. It needs Linux, the JDK's jcmd, and about 2 GB of disk for each million keys."
         },
-        sortOptions = false,
         footer = {
             "  quorate bench growth --consensus raft,paxos",
             "  quorate bench growth --consensus paxos --shards 100,1000 --keys 100000 --preset many-shards"
         })
-final class BenchGrowthCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
-    @Mixin
-    private Output output;
-
+final class BenchGrowthCommand extends MeasuringCommand {
     @Option(
             names = "--keys",
             paramLabel = "N",
@@ -91,24 +78,13 @@ final class BenchGrowthCommand implements Callable<Integer> {
     private BenchNodes nodes;
 
     @Override
-    public Integer call() {
-        GrowthBenchmark benchmark = new GrowthBenchmark(sizes(), preset, warmup, duration, output::progress);
+    BenchResult measure() throws IOException, InterruptedException {
+        var sizes = checked("--shards and --keys: ", () -> GrowthBenchmark.Size.steps(shards, keys));
+        GrowthBenchmark benchmark = new GrowthBenchmark(sizes, preset, warmup, duration, output::progress);
         List<GrowthReport.Step> steps = new ArrayList<>();
         for (Consensus engine : engines.withLeader()) {
-            Path directory = nodes.directory("growth-" + engine.engine());
-            steps.addAll(BenchNodes.measure(
-                    () -> benchmark.run(engine, ProcessCluster.open(directory, nodes.keep()), nodes.arguments())));
+            steps.addAll(benchmark.run(engine, nodes.launch("growth-" + engine.engine())));
         }
-        GrowthReport report = new GrowthReport(steps);
-        output.print(report, report.text());
-        return ExitCode.OK.status();
-    }
-
-    private List<GrowthBenchmark.Size> sizes() {
-        try {
-            return GrowthBenchmark.Size.steps(shards, keys);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--shards and --keys: " + e.getMessage(), e);
-        }
+        return new GrowthReport(steps);
     }
 }

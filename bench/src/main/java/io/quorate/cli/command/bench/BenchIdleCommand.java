@@ -1,24 +1,18 @@
 package io.quorate.cli.command.bench;
 
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.quorate.IdleBenchmark;
 import io.quorate.cli.bench.quorate.IdleReport;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
 import io.quorate.cli.node.Preset;
-import io.quorate.cli.process.ProcessCluster;
 import io.quorate.topology.Consensus;
-import java.nio.file.Path;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The cost of shards that serve no requests. */
 @Command(
@@ -29,18 +23,11 @@ import picocli.CommandLine.Spec;
             "Adds shards with one key each in steps, and measures after each step. At the end it writes to every shard, and fails if one does not"
                     + " commit. It needs Linux and the JDK's jcmd."
         },
-        sortOptions = false,
         footer = {
             "  quorate bench idle --consensus raft,paxos",
             "  quorate bench idle --consensus paxos --shards 1,100,1000 --json"
         })
-final class BenchIdleCommand implements Callable<Integer> {
-    @Spec
-    private CommandSpec spec;
-
-    @Mixin
-    private Output output;
-
+final class BenchIdleCommand extends MeasuringCommand {
     @Option(
             names = "--shards",
             paramLabel = "N",
@@ -81,24 +68,13 @@ final class BenchIdleCommand implements Callable<Integer> {
     private BenchNodes nodes;
 
     @Override
-    public Integer call() {
-        IdleBenchmark benchmark = benchmark();
+    BenchResult measure() throws IOException, InterruptedException {
+        IdleBenchmark benchmark =
+                checked("--shards: ", () -> new IdleBenchmark(shards, preset, settle, duration, output::progress));
         List<IdleReport.Step> steps = new ArrayList<>();
         for (Consensus engine : engines.withLeader()) {
-            Path directory = nodes.directory("idle-" + engine.engine());
-            steps.addAll(BenchNodes.measure(
-                    () -> benchmark.run(engine, ProcessCluster.open(directory, nodes.keep()), nodes.arguments())));
+            steps.addAll(benchmark.run(engine, nodes.launch("idle-" + engine.engine())));
         }
-        IdleReport report = new IdleReport(steps);
-        output.print(report, report.text());
-        return ExitCode.OK.status();
-    }
-
-    private IdleBenchmark benchmark() {
-        try {
-            return new IdleBenchmark(shards, preset, settle, duration, output::progress);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--shards: " + e.getMessage(), e);
-        }
+        return new IdleReport(steps);
     }
 }

@@ -1,11 +1,7 @@
 package io.quorate.cli.command.bench;
 
-import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Failures;
-import io.quorate.cli.process.ProcessFailedException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,23 +35,6 @@ final class BenchNodes {
             description = "One more option for each node's JVM; may be repeated. Default: none.")
     private List<String> jvmArgs = new ArrayList<>();
 
-    /** What is measured with nodes. */
-    interface Measurement<T> {
-        T run() throws IOException, InterruptedException, ProcessFailedException;
-    }
-
-    /** Runs it, and says of what fails what a user needs to know. */
-    static <T> T measure(Measurement<T> measurement) {
-        try {
-            return measurement.run();
-        } catch (ProcessFailedException | IOException e) {
-            throw Failures.known(e).orElseThrow();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure(ExitCode.FAILED, "interrupted", e);
-        }
-    }
-
     Path directory() {
         return directory.toAbsolutePath();
     }
@@ -75,5 +54,9 @@ final class BenchNodes {
         List<String> arguments = new ArrayList<>(List.of("-Xmx" + heap));
         arguments.addAll(jvmArgs);
         return arguments;
+    }
+
+    LaunchSettings launch(String benchmark) {
+        return new LaunchSettings(directory(benchmark), keep, arguments());
     }
 }

@@ -1,13 +1,11 @@
 package io.quorate.cli.command.bench;
 
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.raid.RaidBenchmark;
-import io.quorate.cli.bench.raid.RaidReport;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
 import io.quorate.cli.command.support.StripeOptions;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,12 +19,8 @@ import picocli.CommandLine.Option;
             "Starts a node process for each chunk of a stripe, and spares. They share one disk, whose own speed is"
                     + " measured for comparison. The last phase appends to a shard with and without a concurrent rebuild."
         },
-        sortOptions = false,
         footer = {"  quorate bench raid", "  quorate bench raid --redundancy raid1:3 --file-mib 200 --json"})
-final class BenchRaidCommand implements Callable<Integer> {
-    @Mixin
-    private Output output;
-
+final class BenchRaidCommand extends MeasuringCommand {
     @Mixin
     private StripeOptions stripes;
 
@@ -77,14 +71,11 @@ final class BenchRaidCommand implements Callable<Integer> {
     private BenchNodes nodes;
 
     @Override
-    public Integer call() {
+    BenchResult measure() throws IOException, InterruptedException {
         RaidBenchmark benchmark = new RaidBenchmark(
                 stripes.form(),
                 new RaidBenchmark.Extent((long) fileMib << 20, rounds, warmup, bytesPerSecond, duration),
-                nodes.arguments(),
                 output::progress);
-        RaidReport report = BenchNodes.measure(() -> benchmark.run(nodes.directory("raid"), nodes.keep()));
-        output.print(report, report.text());
-        return ExitCode.OK.status();
+        return benchmark.run(nodes.launch("raid"));
     }
 }

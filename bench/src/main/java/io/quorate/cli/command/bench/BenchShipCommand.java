@@ -1,14 +1,12 @@
 package io.quorate.cli.command.bench;
 
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.ship.ShipBenchmark;
-import io.quorate.cli.bench.ship.ShipReport;
 import io.quorate.cli.command.support.BatchOptions;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
 import io.quorate.wal.ship.Compression;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,12 +20,8 @@ import picocli.CommandLine.Option;
             "A shard runs in one node process and its standby in another. The standby first receives a backlog, then"
                     + " follows the shard under full load. Both nodes share this machine with the load generator."
         },
-        sortOptions = false,
         footer = {"  quorate bench ship", "  quorate bench ship --entries 20000 --value-bytes 65536 --json"})
-final class BenchShipCommand implements Callable<Integer> {
-    @Mixin
-    private Output output;
-
+final class BenchShipCommand extends MeasuringCommand {
     @Option(
             names = "--entries",
             paramLabel = "N",
@@ -75,13 +69,10 @@ final class BenchShipCommand implements Callable<Integer> {
     private BenchNodes nodes;
 
     @Override
-    public Integer call() {
+    BenchResult measure() throws IOException, InterruptedException {
         ShipBenchmark benchmark = new ShipBenchmark(
                 new ShipBenchmark.Load(entries, valueBytes, rounds, duration, compression, batches.batching()),
-                nodes.arguments(),
                 output::progress);
-        ShipReport report = BenchNodes.measure(() -> benchmark.run(nodes.directory("ship"), nodes.keep()));
-        output.print(report, report.text());
-        return ExitCode.OK.status();
+        return benchmark.run(nodes.launch("ship"));
     }
 }

@@ -1,14 +1,13 @@
 package io.quorate.cli.command.bench;
 
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.raid.TierBenchmark;
-import io.quorate.cli.bench.raid.TierReport;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
 import io.quorate.cli.command.support.StripeOptions;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,13 +22,9 @@ import picocli.CommandLine.Option;
                     + " segment: that takes most of the time, and some four times its size on disk. The nodes share this machine and its"
                     + " disk, so the disk is measured in turn: alone, and while the segments are read."
         },
-        sortOptions = false,
         footer = {"  quorate bench tier", "  quorate bench tier --redundancy raid5:2+1 --value-bytes 65536 --json"})
-final class BenchTierCommand implements Callable<Integer> {
+final class BenchTierCommand extends MeasuringCommand {
     private static final int MOST_VALUE_BYTES = 1 << 20;
-
-    @Mixin
-    private Output output;
 
     @Mixin
     private StripeOptions stripes;
@@ -79,7 +74,7 @@ final class BenchTierCommand implements Callable<Integer> {
     private BenchNodes nodes;
 
     @Override
-    public Integer call() {
+    BenchResult measure() throws IOException, InterruptedException {
         if (stripes.form().redundancy().failuresSurvived() == 0) {
             throw new CommandFailure(ExitCode.USAGE, "--redundancy: log is not kept without redundancy");
         }
@@ -89,10 +84,7 @@ final class BenchTierCommand implements Callable<Integer> {
         TierBenchmark benchmark = new TierBenchmark(
                 stripes.form(),
                 new TierBenchmark.Extent(segments, warmup, practice, rounds, valueBytes),
-                nodes.arguments(),
                 output::progress);
-        TierReport report = BenchNodes.measure(() -> benchmark.run(nodes.directory("tier"), nodes.keep()));
-        output.print(report, report.text());
-        return ExitCode.OK.status();
+        return benchmark.run(nodes.launch("tier"));
     }
 }

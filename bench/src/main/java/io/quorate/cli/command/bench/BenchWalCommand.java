@@ -1,16 +1,12 @@
 package io.quorate.cli.command.bench;
 
+import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.wal.WalBenchmark;
-import io.quorate.cli.bench.wal.WalReport;
 import io.quorate.cli.command.support.Converters;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The log in segment files. */
@@ -21,12 +17,8 @@ import picocli.CommandLine.Option;
             "",
             "Appends are compared with a bare loop that makes the same writes and fsyncs, in turn with them."
         },
-        sortOptions = false,
         footer = {"  quorate bench wal", "  quorate bench wal --writers 64 --value-bytes 1024 --json"})
-final class BenchWalCommand implements Callable<Integer> {
-    @Mixin
-    private Output output;
-
+final class BenchWalCommand extends MeasuringCommand {
     @Option(
             names = "--writers",
             paramLabel = "N",
@@ -78,14 +70,12 @@ final class BenchWalCommand implements Callable<Integer> {
     private Path directory;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    BenchResult measure() throws IOException, InterruptedException {
         WalBenchmark benchmark =
                 new WalBenchmark(writers, valueBytes, duration, rounds, (long) logMib << 20, output::progress);
         Path files = directory
                 .toAbsolutePath()
                 .resolve("bench-wal-" + ProcessHandle.current().pid());
-        WalReport report = benchmark.run(files);
-        output.print(report, report.text());
-        return ExitCode.OK.status();
+        return benchmark.run(files);
     }
 }
