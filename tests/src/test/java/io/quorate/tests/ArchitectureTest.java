@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.fasterxml.jackson.core.TreeNode;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
@@ -261,4 +262,18 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat()
             .resideOutsideOfPackage("ch.qos.logback..");
+
+    /** A mistyped field of a JSON tree reads as zero, while a mistyped component of a record does not compile. */
+    @ArchTest
+    static final ArchRule commandsTheServerAndFailoverReadNoJsonFieldByName = noClasses()
+            .that()
+            .resideInAnyPackage("io.quorate.cli..", "io.quorate.server..", "io.quorate.failover..")
+            .should()
+            .accessTargetWhere(
+                    DescribedPredicate.<JavaAccess<?>>describe(
+                            "reads a field of a JSON tree",
+                            access -> access.getTargetOwner().isAssignableTo(TreeNode.class)
+                                    && access.getName()
+                                            .matches(
+                                                    "path|get|at|has|hasNonNull|optional|required.*|find.*|field.*|propert.*")));
 }

@@ -10,11 +10,11 @@ import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -186,7 +186,7 @@ class AccessMatrixTest {
 
     @Test
     void everyMethodOfEveryServiceNeedsItsRole() {
-        operator.admin().call(nodes.address(1), "test.server", ClusterCalls.none(), TIMEOUT);
+        operator.admin().call(nodes.address(1), "test.server", DescriptorJson.object(), TIMEOUT);
         List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
         SERVER.join()
                 .getServices()
@@ -234,7 +234,7 @@ class AccessMatrixTest {
 
     /** The arguments name another cluster, so a call that passes the role check has no effect. */
     private static ObjectNode about(String shard) {
-        return ClusterCalls.none()
+        return DescriptorJson.object()
                 .put("shard", shard)
                 .put("cluster", UUID.randomUUID().toString());
     }
@@ -341,7 +341,7 @@ class AccessMatrixTest {
         TrialCredentials other = TrialCredentials.make(directory.resolve("other"), "n1");
         TlsFiles foreign = new TlsFiles(other.file("n1.crt"), other.file("n1.key"), credentials.file("ca.crt"), true);
         try (AdminClient admin = new AdminClient(Optional.of(foreign))) {
-            assertThatThrownBy(() -> admin.call(nodes.address(1), "hello", ClusterCalls.none(), TIMEOUT))
+            assertThatThrownBy(() -> admin.call(nodes.address(1), "hello", DescriptorJson.object(), TIMEOUT))
                     .hasMessageContaining("does not answer 'hello'");
         }
     }

@@ -1,13 +1,11 @@
 package io.quorate.server.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.server.api.ApiViews.TopologyView;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.MetadataCopy;
@@ -188,21 +186,13 @@ final class TopologySurvey implements AutoCloseable {
     }
 
     private Optional<PlannerReport> askPlanner(String address, boolean changed) {
-        ObjectNode arguments = ClusterCalls.none().put("limit", HISTORY_LIMIT);
+        FailoverJson.Query query = new FailoverJson.Query(false, HISTORY_LIMIT);
         planner.start(
                 changed ? Duration.ZERO : PLANNER_INTERVAL,
                 () -> new PlannerReport(
-                        calls.call(
-                                        address,
-                                        FailoverModule.STATUS,
-                                        AdminJson.read(arguments, FailoverJson.Query.class),
-                                        ClusterCalls.STEP)
+                        calls.call(address, FailoverModule.STATUS, query, ClusterCalls.STEP)
                                 .value(),
-                        calls.call(
-                                        address,
-                                        FailoverModule.HISTORY,
-                                        AdminJson.read(arguments, FailoverJson.Query.class),
-                                        ClusterCalls.STEP)
+                        calls.call(address, FailoverModule.HISTORY, query, ClusterCalls.STEP)
                                 .value()));
         return planner.await().value();
     }

@@ -15,7 +15,8 @@ import io.quorate.failover.FailoverAdmin;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWriteException;
@@ -257,7 +258,9 @@ class FailoverEnduranceTest {
                         .hasSize(VOTERS)
                         .allSatisfy(replica -> {
                             assertThat(replica.path("problem").textValue()).isNull();
-                            assertThat(ClusterCalls.members(replica)).hasSameElementsAs(shard.peers());
+                            assertThat(AdminJson.read(replica, ReplicaStatus.class)
+                                            .peers())
+                                    .hasSameElementsAs(shard.peers());
                         });
             }
         });

@@ -9,9 +9,9 @@ import io.quorate.failover.recovery.RecoveryResult;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -175,7 +175,7 @@ class RecoveryKillTest {
                         return client.call(
                                         nodes.address(node),
                                         RecoveryProtocol.INVENTORY.name(),
-                                        ClusterCalls.none(),
+                                        DescriptorJson.object(),
                                         TIMEOUT)
                                 .has("replicas");
                     });

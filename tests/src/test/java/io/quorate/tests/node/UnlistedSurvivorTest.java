@@ -122,7 +122,7 @@ class UnlistedSurvivorTest {
                                 old.peers())
                         .withConsensus(old.consensus()))
                 .toList();
-        ObjectNode run = ClusterCalls.none()
+        ObjectNode run = DescriptorJson.object()
                 .put("run", "test")
                 .set("intent", AdminJson.write(new RecoveryIntent(next.get(0).peers(), next, false)));
         call("n1", RecoveryProtocol.DECLARE, run);

@@ -7,8 +7,8 @@ import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.server.QuorateServer;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Bytes;
@@ -147,7 +147,7 @@ final class Machine {
     }
 
     void refresh() {
-        call("status", ClusterCalls.none()).ifPresent(answer -> status = answer);
+        call("status", DescriptorJson.object()).ifPresent(answer -> status = answer);
     }
 
     /** Returns the node's answer, or nothing if it is down or refuses. */
@@ -181,7 +181,7 @@ final class Machine {
                 .map(replica -> replica.isGossip() ? ALL_GOSSIP_KEYS : ALL_KEYS)
                 .flatMap(query -> call(
                         "query",
-                        ClusterCalls.none()
+                        DescriptorJson.object()
                                 .put("shard", shard)
                                 .put("timeoutMillis", CALL.toMillis())
                                 .put("query", Base64.getEncoder().encodeToString(query.toArray()))))

@@ -2,7 +2,6 @@ package io.quorate.tests.sequences;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -176,8 +175,8 @@ final class Site {
     }
 
     private boolean readMetadata(Machine leader) {
-        Optional<JsonNode> nodes = leader.call("nodes.list", ClusterCalls.none());
-        Optional<JsonNode> shards = nodes.flatMap(answered -> leader.call("shards.list", ClusterCalls.none()));
+        Optional<JsonNode> nodes = leader.call("nodes.list", DescriptorJson.object());
+        Optional<JsonNode> shards = nodes.flatMap(answered -> leader.call("shards.list", DescriptorJson.object()));
         if (shards.isEmpty()) {
             return false;
         }

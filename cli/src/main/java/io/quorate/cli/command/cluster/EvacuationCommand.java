@@ -1,6 +1,5 @@
 package io.quorate.cli.command.cluster;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
@@ -35,7 +34,11 @@ abstract class EvacuationCommand extends OnCluster implements Callable<Integer> 
             NodeId node,
             boolean dryRun,
             boolean complete,
-            @JsonUnwrapped EvacuationReport report) {}
+            boolean removed,
+            long chunkBytes,
+            List<EvacuationReport.Move> moves,
+            List<ShardId> chunkShards,
+            List<String> problems) {}
 
     abstract EvacuationReport run(ClusterAdmin admin, NodeEvacuation evacuation);
 
@@ -55,10 +58,7 @@ abstract class EvacuationCommand extends OnCluster implements Callable<Integer> 
     private Result json(EvacuationReport it) {
         List<String> problems = it.problems().stream().map(Failures::plain).toList();
         return new Result(
-                node,
-                dryRun,
-                it.isComplete(),
-                new EvacuationReport(it.moves(), it.chunkShards(), it.chunkBytes(), problems, it.removed()));
+                node, dryRun, it.isComplete(), it.removed(), it.chunkBytes(), it.moves(), it.chunkShards(), problems);
     }
 
     private String text(EvacuationReport report) {

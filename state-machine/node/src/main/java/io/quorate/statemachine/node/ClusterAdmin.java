@@ -150,12 +150,14 @@ public final class ClusterAdmin implements AutoCloseable {
         return new ClusterFounding(calls, seeds, progress).found(voters);
     }
 
-    /** The JSON form of {@link TypedAdmin#status} */
+    /** @deprecated use {@link TypedAdmin#status} */
+    @Deprecated
     public List<JsonNode> status() {
         return look().nodes();
     }
 
-    /** The JSON form of {@link TypedAdmin#look} */
+    /** @deprecated use {@link TypedAdmin#look} */
+    @Deprecated
     public ClusterLook look() {
         Census all = calls.everybody();
         return new ClusterLook(
@@ -186,7 +188,8 @@ public final class ClusterAdmin implements AutoCloseable {
         return calls.find(shard);
     }
 
-    /** The JSON form of {@link TypedAdmin#nodes} */
+    /** @deprecated use {@link TypedAdmin#nodes} */
+    @Deprecated
     public JsonNode nodes() {
         return AdminJson.asReceived(Map.of("nodes", typed.nodes()));
     }
@@ -202,22 +205,26 @@ public final class ClusterAdmin implements AutoCloseable {
                 .addNode(address, () -> members.introduce(address, calls.deadline()));
     }
 
-    /** The JSON form of {@link TypedAdmin#placeNode} */
+    /** @deprecated use {@link TypedAdmin#placeNode} */
+    @Deprecated
     public JsonNode placeNode(NodeId node, String zone) {
         return AdminJson.asReceived(typed.placeNode(node, zone));
     }
 
-    /** The JSON form of {@link TypedAdmin#useNode} */
+    /** @deprecated use {@link TypedAdmin#useNode} */
+    @Deprecated
     public JsonNode useNode(NodeId node, ChunkUse chunks) {
         return AdminJson.asReceived(typed.useNode(node, chunks));
     }
 
-    /** The JSON form of {@link TypedAdmin#removableNode} */
+    /** @deprecated use {@link TypedAdmin#removableNode} */
+    @Deprecated
     public JsonNode removableNode(NodeId node) {
         return AdminJson.asReceived(typed.removableNode(node));
     }
 
-    /** The JSON form of {@link TypedAdmin#removeNode} */
+    /** @deprecated use {@link TypedAdmin#removeNode} */
+    @Deprecated
     public JsonNode removeNode(NodeId node) {
         return AdminJson.asReceived(typed.removeNode(node));
     }
@@ -227,39 +234,46 @@ public final class ClusterAdmin implements AutoCloseable {
         return new ClusterTopology(this, calls, members);
     }
 
-    /** The JSON form of {@link TypedAdmin#shards} */
+    /** @deprecated use {@link TypedAdmin#shards} */
+    @Deprecated
     public JsonNode shards() {
         return AdminJson.asReceived(Map.of("shards", typed.shards()));
     }
 
-    /** The JSON form of {@link TypedAdmin#createShard} */
+    /** @deprecated use {@link TypedAdmin#createShard} */
+    @Deprecated
     public JsonNode createShard(ShardId shard, String application, List<NodeId> nodes, int replicas) {
         return AdminJson.asReceived(typed.createShard(shard, application, nodes, replicas));
     }
 
-    /** The JSON form of {@link TypedAdmin#createShard} */
+    /** @deprecated use {@link TypedAdmin#createShard} */
+    @Deprecated
     public JsonNode createShard(
             ShardId shard, String application, List<NodeId> nodes, int replicas, Consensus consensus) {
         return AdminJson.asReceived(typed.createShard(shard, application, nodes, replicas, consensus));
     }
 
-    /** The JSON form of {@link TypedAdmin#createStandby} */
+    /** @deprecated use {@link TypedAdmin#createStandby} */
+    @Deprecated
     public JsonNode createStandby(ShardId shard, String application, List<NodeId> nodes, int replicas) {
         return AdminJson.asReceived(typed.createStandby(shard, application, nodes, replicas));
     }
 
-    /** The JSON form of {@link TypedAdmin#createStandby} */
+    /** @deprecated use {@link TypedAdmin#createStandby} */
+    @Deprecated
     public JsonNode createStandby(
             ShardId shard, String application, List<NodeId> nodes, int replicas, Consensus consensus) {
         return AdminJson.asReceived(typed.createStandby(shard, application, nodes, replicas, consensus));
     }
 
-    /** The JSON form of {@link TypedAdmin#surveyVersions} */
+    /** @deprecated use {@link TypedAdmin#surveyVersions} */
+    @Deprecated
     public JsonNode surveyVersions(ShardId shard) {
         return AdminJson.asReceived(typed.surveyVersions(shard));
     }
 
-    /** The JSON form of {@link TypedAdmin#upgradeShard} */
+    /** @deprecated use {@link TypedAdmin#upgradeShard} */
+    @Deprecated
     public JsonNode upgradeShard(ShardId shard, OptionalInt applyVersion, boolean dryRun) {
         return AdminJson.asReceived(typed.upgradeShard(shard, applyVersion, dryRun));
     }
@@ -273,12 +287,14 @@ public final class ClusterAdmin implements AutoCloseable {
         return new ClusterObjects(calls, tls, token, shard);
     }
 
-    /** The JSON form of {@link TypedAdmin#slots} */
+    /** @deprecated use {@link TypedAdmin#slots} */
+    @Deprecated
     public JsonNode slots(ShardId shard) {
         return AdminJson.asReceived(new LogOps.Slots(typed.slots(shard)));
     }
 
-    /** The JSON form of {@link TypedAdmin#changeSlot} */
+    /** @deprecated use {@link TypedAdmin#changeSlot} */
+    @Deprecated
     public JsonNode changeSlot(ShardId shard, SlotCommand command) {
         return AdminJson.asReceived(typed.changeSlot(shard, command));
     }
@@ -293,17 +309,20 @@ public final class ClusterAdmin implements AutoCloseable {
         return ArchiveChecks.askVoters(calls, shard, place);
     }
 
-    /** The JSON form of {@link TypedAdmin#promoteStandby} */
+    /** @deprecated use {@link TypedAdmin#promoteStandby} */
+    @Deprecated
     public JsonNode promoteStandby(ShardId shard) {
         return AdminJson.asReceived(typed.promoteStandby(shard));
     }
 
-    /** The JSON form of {@link TypedAdmin#promoteRestored} */
+    /** @deprecated use {@link TypedAdmin#promoteRestored} */
+    @Deprecated
     public JsonNode promoteRestored(ShardId shard) {
         return AdminJson.asReceived(typed.promoteRestored(shard));
     }
 
-    /** The JSON form of {@link TypedAdmin#demoteShard} */
+    /** @deprecated use {@link TypedAdmin#demoteShard} */
+    @Deprecated
     public JsonNode demoteShard(ShardId shard) {
         return AdminJson.asReceived(typed.demoteShard(shard));
     }
@@ -317,12 +336,14 @@ public final class ClusterAdmin implements AutoCloseable {
         return ForkOperations.ask(calls, shard);
     }
 
-    /** The JSON form of {@link TypedAdmin#skipEntry} */
+    /** @deprecated use {@link TypedAdmin#skipEntry} */
+    @Deprecated
     public JsonNode skipEntry(ShardId shard, Lsn lsn) {
         return AdminJson.asReceived(typed.skipEntry(shard, lsn));
     }
 
-    /** The JSON form of {@link TypedAdmin#skipEntry} */
+    /** @deprecated use {@link TypedAdmin#skipEntry} */
+    @Deprecated
     public JsonNode skipEntry(ShardId shard, Lsn lsn, Set<NodeId> givenUp) {
         return AdminJson.asReceived(typed.skipEntry(shard, lsn, givenUp));
     }
@@ -358,19 +379,22 @@ public final class ClusterAdmin implements AutoCloseable {
         new ShardRemoval(calls, progress).remove(shard);
     }
 
-    /** The JSON form of {@link TypedAdmin#leader} */
+    /** @deprecated use {@link TypedAdmin#leader} */
+    @Deprecated
     public JsonNode leader(ShardId shard) {
         return AdminJson.asReceived(typed.leader(shard));
     }
 
-    /** The JSON form of {@link TypedAdmin#transferLeadership} */
+    /** @deprecated use {@link TypedAdmin#transferLeadership} */
+    @Deprecated
     public JsonNode transferLeadership(ShardId shard, NodeId node) {
         ReplicaStatus leader = calls.awaitLeader(shard, calls.deadline());
         return AdminJson.asReceived(
                 leader.node().equals(node) ? leader : new MemberOps.Leader(typed.transferLeadership(shard, node)));
     }
 
-    /** The JSON form of {@link TypedAdmin#balanceLeaders} */
+    /** @deprecated use {@link TypedAdmin#balanceLeaders} */
+    @Deprecated
     public JsonNode balanceLeaders(boolean dryRun) {
         return AdminJson.asReceived(Map.of("moves", typed.balanceLeaders(dryRun)));
     }
@@ -460,12 +484,14 @@ public final class ClusterAdmin implements AutoCloseable {
         members.remove(shard, node);
     }
 
-    /** The JSON form of {@link TypedAdmin#checkpoint} */
+    /** @deprecated use {@link TypedAdmin#checkpoint} */
+    @Deprecated
     public Map<String, JsonNode> checkpoint(ShardId shard) {
         return EachReplica.json(typed.checkpoint(shard));
     }
 
-    /** The JSON form of {@link TypedAdmin#digests} */
+    /** @deprecated use {@link TypedAdmin#digests} */
+    @Deprecated
     public Map<String, JsonNode> digests(ShardId shard) {
         return EachReplica.json(typed.digests(shard));
     }

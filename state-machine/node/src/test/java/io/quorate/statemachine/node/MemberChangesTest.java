@@ -146,6 +146,7 @@ class MemberChangesTest {
             }
             case "hello", "cluster.join" ->
                 status(node).set("featureLevels", AdminJson.write(VersionSupport.FEATURE_LEVELS));
+            case "shard.open" -> DescriptorJson.object().put("opened", SHARD.value());
             case "nodes.register" -> NodeRecord.of(idOf(node), "127.0.0.1:1").write();
             case "shards.members" ->
                 new ShardRecord(

@@ -6,13 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.client.core.SeedPoll;
-import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
-import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
@@ -24,7 +22,6 @@ import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
-import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
@@ -300,20 +297,6 @@ public final class ClusterCalls implements AutoCloseable {
         return found;
     }
 
-    /** Returns true for the status of a replica of a gossip shard. */
-    public static boolean isMultiMaster(JsonNode replica) {
-        return replica.path("consensus").asText().equals(Consensus.GOSSIP.engine());
-    }
-
-    /** Returns true for the status of a replica that can say who the members are: a leader, or any member of a gossip shard. */
-    public static boolean knowsMembers(JsonNode replica) {
-        return replica.path("leads").asBoolean()
-                || isMultiMaster(replica)
-                        && replica.path("peers")
-                                .findValuesAsText("id")
-                                .contains(replica.path("self").asText());
-    }
-
     /** As {@link #awaitLeader}, but any member of a gossip shard will do. */
     public ReplicaStatus awaitLeaderOrMaster(ShardId shard, long deadline) {
         return eventually(deadline, "leader of shard " + shard, () -> findLeaderOrMaster(shard, List.of()));
@@ -508,12 +491,6 @@ public final class ClusterCalls implements AutoCloseable {
         }
     }
 
-    public static List<Peer> members(JsonNode leader) {
-        List<Peer> peers = new ArrayList<>();
-        leader.path("peers").forEach(peer -> peers.add(DescriptorJson.readPeer(peer)));
-        return peers;
-    }
-
     /** Calls an operation on a shard's leader, and again on the next one if it moved. */
     public <Q, R> R onLeader(ShardId shard, AdminOperation<Q, R> operation, Q request, long deadline) {
         return eventually(deadline, "'" + operation + "' on the leader of " + shard, () -> {
@@ -576,49 +553,9 @@ public final class ClusterCalls implements AutoCloseable {
         return Attempts.remaining(deadline);
     }
 
-    public static ObjectNode none() {
-        return DescriptorJson.object();
-    }
-
     @Override
     public void close() {
         client.close();
         asking.shutdownNow();
-    }
-
-    public JsonNode findLeader(ShardId shard, Collection<String> more) {
-        return AdminJson.write(locateLeader(shard, more));
-    }
-
-    public JsonNode findLeader(ShardDescriptor shard) {
-        return AdminJson.write(locateLeader(shard));
-    }
-
-    public JsonNode leader(ShardId shard, long deadline) {
-        return AdminJson.write(awaitLeader(shard, deadline));
-    }
-
-    public JsonNode leaderOrMaster(ShardId shard, long deadline) {
-        return AdminJson.write(awaitLeaderOrMaster(shard, deadline));
-    }
-
-    public Optional<JsonNode> statusOf(ShardId shard, String address) {
-        return replicaOn(shard, address).map(AdminJson::write);
-    }
-
-    public Optional<JsonNode> statusOf(ShardId shard, Peer peer) {
-        return replicaOn(shard, peer).map(AdminJson::write);
-    }
-
-    public List<JsonNode> everybodyAsJson() {
-        return everybody().all().stream().<JsonNode>map(AdminJson::write).toList();
-    }
-
-    public JsonNode call(String address, String operation, ObjectNode arguments, Duration timeout) {
-        return call(
-                address,
-                AdminOperation.read(operation, ObjectNode.class, JsonNode.class, Access.STATUS),
-                arguments,
-                timeout);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
 import java.util.Iterator;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class ReachedNodeRetryTest {
     private static final Duration LONG = Duration.ofMinutes(1);
-    private final JsonNode answer = ClusterCalls.none();
+    private final JsonNode answer = DescriptorJson.object();
 
     @Test
     void aSlowNodeIsRetriedEvenWhileItReopensItsPort() {
