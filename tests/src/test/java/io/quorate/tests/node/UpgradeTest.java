@@ -174,7 +174,8 @@ class UpgradeTest {
     @Test
     void theClusterIsRaisedOnceEveryNodeHasTheFeatureLevel() throws IOException {
         AdminService old = new AdminService((operation, json, principal) ->
-                CompletableFuture.completedFuture(Bytes.utf8("{\"featureLevels\":{\"oldest\":1,\"newest\":1}}")));
+                CompletableFuture.completedFuture(Bytes.utf8("{\"featureLevels\":{\"oldest\":1,\"newest\":1},"
+                        + "\"node\":\"n9\",\"peer\":\"n9.0000000000000009\",\"address\":\"127.0.0.1:9\"}")));
         Server stranger = NettyServerBuilder.forPort(0).addService(old).build().start();
         try (Nodes nodes = new Nodes(directory, node -> new VersionedCounter(Build.NEW));
                 AdminClient client = new AdminClient(Optional.empty())) {
