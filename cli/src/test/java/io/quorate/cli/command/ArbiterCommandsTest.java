@@ -184,6 +184,8 @@ class ArbiterCommandsTest {
     @Tag("chaos")
     void aPromotionByHandFencesALivePrimaryFirstAndOutlivesARestartOfTheStandby() throws IOException {
         protect("orders", "raft");
+        at(east, "standby demote orders --yes");
+        assertThat(at(east, "standby promote orders --yes")).contains("only while it holds a lease");
         link.cut();
         CommandRun.of("standby", "promote", "orders", "--yes", "--timeout", "2s", "--server", servers(west));
         awaitStatus(west, "orders", "PROMOTING");

@@ -284,7 +284,16 @@ public final class StandbyCommand extends CommandGroup {
         public void run() {
             Confirmation.of(output())
                     .require(confirmed, "what the primary of " + shard() + " has acknowledged and not sent is lost");
-            Switchover answer = withAdmin(this::promote);
+            Promotion promotion = withAdmin(this::promote);
+            Switchover answer = promotion.report();
+            if (promotion.needsLease()) {
+                printResult(
+                        answer,
+                        "shard " + shard()
+                                + " is a primary with an arbiter, and takes writes only while it holds a lease;"
+                                + " 'quorate standby arbiter status' shows whether it does");
+                return;
+            }
             long last = answer.lsn() - 1;
             String text = "shard " + shard()
                     + " takes writes from now on; of its primary it has everything up to entry " + last;
@@ -306,21 +315,26 @@ public final class StandbyCommand extends CommandGroup {
         }
 
         /** Promoting again changes nothing, and returns the report of what was lost. */
-        private Switchover promote(ClusterAdmin admin) {
+        private Promotion promote(ClusterAdmin admin) {
             ReplicaStatus leader = admin.typed().leader(shard());
+            boolean needsLease = leader.guarded();
             if (leader.guarded() && leader.isStandby()) {
                 ArbiterAdmin arbiters = ArbiterAdmin.of(admin);
                 output().progress("shard " + shard()
                         + " has an arbiter, so the promotion waits until no other side holds a lease");
                 arbiters.promote(shard());
-                if (arbiters.status(shard()).isEmpty()) {
+                needsLease = arbiters.status(shard()).isPresent();
+                if (!needsLease) {
                     output().note(
                                     "the new primary has no arbiter until you attach a standby and run 'quorate standby arbiter set' here");
                 }
                 arbiters.status(shard()).ifPresent(status -> output().note(StandbyArbiterCommand.describe(status)));
             }
-            return admin.typed().promoteStandby(shard());
+            return new Promotion(admin.typed().promoteStandby(shard()), needsLease);
         }
+
+        /** A former primary keeps its arbiter, which may have voted for the other side. */
+        private record Promotion(Switchover report, boolean needsLease) {}
     }
 
     /** Demotes. */
