@@ -10,8 +10,8 @@ import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.cluster.verdict.Finding;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -87,7 +87,7 @@ final class ApiViews {
             long shardsHealthy,
             int shardsKnown,
             List<String> problems,
-            List<Finding.Json> findings) {}
+            List<ClusterFinding.Json> findings) {}
 
     record CallerView(String name, AccessRole role, boolean mayOperate, String reason) {}
 

@@ -12,7 +12,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.status.StatusRequest;
-import io.quorate.statemachine.cluster.verdict.Finding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
@@ -125,7 +125,7 @@ public final class ClusterApi implements NodeModule {
     }
 
     /** Returns the cluster's findings, if this node is one that exports them as metrics. */
-    public Optional<List<Finding>> findings() {
+    public Optional<List<ClusterFinding>> findings() {
         try {
             return gateway().findings();
         } catch (HttpProblem | RejectedExecutionException notServing) {

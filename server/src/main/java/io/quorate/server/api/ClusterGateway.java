@@ -6,7 +6,7 @@ import io.quorate.server.http.HttpProblem;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.cluster.verdict.Finding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -60,7 +60,7 @@ final class ClusterGateway implements AutoCloseable {
     }
 
     /** Only the metadata's leader surveys the cluster for its metrics, or while there is none each replica of the metadata. */
-    Optional<List<Finding>> findings() {
+    Optional<List<ClusterFinding>> findings() {
         return node.shards()
                 .find(ShardId.METADATA)
                 .map(HostedShard::status)

@@ -20,9 +20,9 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.cluster.verdict.Finding;
-import io.quorate.statemachine.cluster.verdict.Finding.Code;
 import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
@@ -169,7 +169,7 @@ final class TopologyAssembly {
 
     private HealthView health() {
         return new HealthView(
-                status.state(Finding.Severity.NOTICE),
+                status.state(ClusterFinding.Severity.NOTICE),
                 status.nodesUp(),
                 nodes.size(),
                 shards.values().stream()
@@ -182,11 +182,11 @@ final class TopologyAssembly {
                         .distinct()
                         .limit(MAX_PROBLEMS)
                         .toList(),
-                status.findings().stream().map(Finding::toJson).toList());
+                status.findings().stream().map(ClusterFinding::toJson).toList());
     }
 
     /** Words a finding for {@code problems}, which has one line for a node or a shard. */
-    private String asProblem(Finding finding) {
+    private String asProblem(ClusterFinding finding) {
         return switch (finding.code()) {
             case METADATA_UNAVAILABLE ->
                 "the metadata shard has no leader that answers, so the lists of nodes and shards may be out of date";

@@ -11,8 +11,8 @@ import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.cluster.verdict.Finding;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.wal.membership.MemberState;
@@ -53,7 +53,7 @@ final class TopologySurvey implements AutoCloseable {
 
     private final AtomicBoolean invalid = new AtomicBoolean(true);
     private volatile Set<String> discovered = Set.of();
-    private final AtomicReference<Optional<List<Finding>>> scraped = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<List<ClusterFinding>>> scraped = new AtomicReference<>(Optional.empty());
 
     /** Guarded by {@link #scraped}. */
     private CompletableFuture<Void> scrape = CompletableFuture.completedFuture(null);
@@ -170,7 +170,7 @@ final class TopologySurvey implements AutoCloseable {
     }
 
     /** Returns the findings for a scrape, which a silent node must not hold up: if the survey is slow, those of the previous one. */
-    Optional<List<Finding>> findings() {
+    Optional<List<ClusterFinding>> findings() {
         CompletableFuture<Void> survey;
         synchronized (scraped) {
             if (scrape.isDone()) {

@@ -12,8 +12,8 @@ import io.prometheus.client.hotspot.MemoryPoolsExports;
 import io.prometheus.client.hotspot.StandardExports;
 import io.prometheus.client.hotspot.ThreadExports;
 import io.quorate.server.health.HealthCheck;
-import io.quorate.statemachine.cluster.verdict.Finding;
-import io.quorate.statemachine.cluster.verdict.Finding.Code;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.metrics.RatisMetricsBridge;
@@ -47,14 +47,17 @@ public final class MetricsPage {
     private final HealthCheck health;
     private final ShardCollector shards;
     private final MetricsLevel level;
-    private final Supplier<Optional<List<Finding>>> findings;
+    private final Supplier<Optional<List<ClusterFinding>>> findings;
 
     public MetricsPage(MetricRegistry own, HealthCheck health) {
         this(own, health, MetricsLevel.FULL, Optional::empty);
     }
 
     public MetricsPage(
-            MetricRegistry own, HealthCheck health, MetricsLevel level, Supplier<Optional<List<Finding>>> findings) {
+            MetricRegistry own,
+            HealthCheck health,
+            MetricsLevel level,
+            Supplier<Optional<List<ClusterFinding>>> findings) {
         this.findings = findings;
         this.level = Objects.requireNonNull(level, "level");
         this.own = Objects.requireNonNull(own, "own");
@@ -113,10 +116,10 @@ public final class MetricsPage {
         return names;
     }
 
-    private static MetricFamilySamples count(List<Finding> found) {
+    private static MetricFamilySamples count(List<ClusterFinding> found) {
         GaugeMetricFamily family = new GaugeMetricFamily(
                 "quorate_findings", "The cluster's findings, as in 'quorate status'.", List.of("code", "severity"));
-        List<Code> codes = found.stream().map(Finding::code).toList();
+        List<Code> codes = found.stream().map(ClusterFinding::code).toList();
         for (Code code : Code.values()) {
             family.addMetric(List.of(code.toString(), code.severity.toString()), Collections.frequency(codes, code));
         }

@@ -10,9 +10,9 @@ import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.cluster.verdict.Finding;
-import io.quorate.statemachine.cluster.verdict.Finding.Code;
 import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.ClusterId;
@@ -105,7 +105,9 @@ public final class StatusCommand implements Callable<Integer> {
         json.put("shardsHealthy", summary.shardsHealthy());
         json.put("shardsKnown", summary.shards().count());
         json.put("problems", summary.problems());
-        json.put("findings", status.findings().stream().map(Finding::toJson).toList());
+        json.put(
+                "findings",
+                status.findings().stream().map(ClusterFinding::toJson).toList());
         json.put("health", status.monitor().map(AdminJson::write).orElse(null));
         json.put("nodes", nodes);
         return json;

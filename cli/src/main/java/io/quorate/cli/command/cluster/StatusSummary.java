@@ -4,9 +4,9 @@ import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.cluster.verdict.Finding;
-import io.quorate.statemachine.cluster.verdict.Finding.Code;
 import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ record StatusSummary(Census census, ClusterStatus status) {
     private static final int NAMED = 4;
 
     ExitCode exitCode() {
-        return switch (status.state(Finding.Severity.WARNING)) {
+        return switch (status.state(ClusterFinding.Severity.WARNING)) {
             case HEALTHY -> ExitCode.OK;
             case DEGRADED -> ExitCode.PARTLY;
             case DOWN -> ExitCode.UNAVAILABLE;
@@ -31,7 +31,7 @@ record StatusSummary(Census census, ClusterStatus status) {
     /** As in JSON. */
     String state() {
         return messages(Code.NO_CLUSTER).isEmpty()
-                ? status.state(Finding.Severity.WARNING).name().toLowerCase(Locale.ROOT)
+                ? status.state(ClusterFinding.Severity.WARNING).name().toLowerCase(Locale.ROOT)
                 : "not-initialised";
     }
 
@@ -54,7 +54,7 @@ record StatusSummary(Census census, ClusterStatus status) {
 
     List<String> problems() {
         List<String> problems = new ArrayList<>();
-        List<String> silent = findings(Code.NODE_DOWN).map(Finding::node).toList();
+        List<String> silent = findings(Code.NODE_DOWN).map(ClusterFinding::node).toList();
         problems.add(some(silent, silent.size() == 1 ? " does not answer" : " do not answer"));
         problems.addAll(messages(Code.NODE_NOT_SERVING));
         problems.add(some(messages(Code.ACCESS_FILE_REJECTED), ""));
@@ -69,7 +69,7 @@ record StatusSummary(Census census, ClusterStatus status) {
                 .collect(Collectors.groupingBy(
                         finding -> finding.message().substring(finding.shard().length()),
                         TreeMap::new,
-                        Collectors.mapping(Finding::shard, Collectors.toList())))
+                        Collectors.mapping(ClusterFinding::shard, Collectors.toList())))
                 .forEach((reason, shards) -> problems.add(some(shards, reason)));
         problems.add(some(
                 messages(Code.REPLICA_DIVERGED, Code.REPLICA_MISSING, Code.REPLICA_PROBLEM, Code.REPLICA_BEHIND), ""));
@@ -78,7 +78,7 @@ record StatusSummary(Census census, ClusterStatus status) {
         problems.addAll(messages(Code.METADATA_UNAVAILABLE));
         if (exitCode() == ExitCode.PARTLY) {
             String atRisk =
-                    some(findings(Code.SHARD_AT_RISK).map(Finding::shard).toList(), "");
+                    some(findings(Code.SHARD_AT_RISK).map(ClusterFinding::shard).toList(), "");
             problems.add(
                     "all shards serve" + (atRisk.isEmpty() ? "" : ", but not if one more voter is lost: " + atRisk));
         }
@@ -87,10 +87,10 @@ record StatusSummary(Census census, ClusterStatus status) {
     }
 
     List<String> messages(Code... codes) {
-        return findings(codes).map(Finding::message).sorted().toList();
+        return findings(codes).map(ClusterFinding::message).sorted().toList();
     }
 
-    private Stream<Finding> findings(Code... codes) {
+    private Stream<ClusterFinding> findings(Code... codes) {
         return status.findings().stream().filter(finding -> List.of(codes).contains(finding.code()));
     }
 

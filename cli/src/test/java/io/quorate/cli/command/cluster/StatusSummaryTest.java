@@ -12,9 +12,9 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.cluster.verdict.Finding;
-import io.quorate.statemachine.cluster.verdict.Finding.Code;
 import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -378,7 +378,7 @@ class StatusSummaryTest {
         String kept = "{`id`:`a-0000000a`,`node`:`n3`,`reason`:`it differs from the other replicas: x`,`unread`:``,"
                 + "`shard`:{`name`:`orders`,`engine`:`raft`,`application`:`kv`}}";
         assertThat(with("", "`shards`:[],`setAside`:[" + kept + "]").status().findings())
-                .extracting(Finding::code)
+                .extracting(ClusterFinding::code)
                 .containsExactly(Code.SHARD_DOWN, Code.REPLICA_DIVERGED, Code.REPLICA_SET_ASIDE);
     }
 
@@ -389,8 +389,8 @@ class StatusSummaryTest {
         StatusSummary summary = with("/health", view);
         assertThat(summary.status().findings())
                 .containsExactly(
-                        new Finding(Code.NODE_SUSPECT, "n1", "", "n1: slow"),
-                        new Finding(Code.REPLICA_SUSPECT, "n1", "orders", "orders on n1: slow"));
+                        new ClusterFinding(Code.NODE_SUSPECT, "n1", "", "n1: slow"),
+                        new ClusterFinding(Code.REPLICA_SUSPECT, "n1", "orders", "orders on n1: slow"));
         assertThat(summary.exitCode()).isEqualTo(ExitCode.OK);
         assertThat(with("/health", view.replace("dead", "0000")).status().findings())
                 .as("of an earlier incarnation")

@@ -6,7 +6,7 @@ import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
-import io.quorate.statemachine.cluster.verdict.Finding.Code;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ClusterId;
@@ -40,7 +40,7 @@ final class ClusterJudge {
     private final Map<String, List<ReplicaStatus>> replicas = new TreeMap<>();
     private final Map<String, ShardRecord> records = new TreeMap<>();
     private final Map<Subject, Observation> suspicions = new HashMap<>();
-    private final Set<Finding> findings = new LinkedHashSet<>();
+    private final Set<ClusterFinding> findings = new LinkedHashSet<>();
 
     /** A replica, or with an empty shard its node. */
     private record Subject(PeerId peer, String shard) {}
@@ -89,9 +89,9 @@ final class ClusterJudge {
 
     ClusterStatus judge() {
         if (cluster.isEmpty() && census.registered().isEmpty()) {
-            Finding only = census.answers().isEmpty()
-                    ? new Finding(Code.METADATA_UNAVAILABLE, "", "", "no node answers")
-                    : new Finding(Code.NO_CLUSTER, "", "", "the nodes are part of no cluster yet");
+            ClusterFinding only = census.answers().isEmpty()
+                    ? new ClusterFinding(Code.METADATA_UNAVAILABLE, "", "", "no node answers")
+                    : new ClusterFinding(Code.NO_CLUSTER, "", "", "the nodes are part of no cluster yet");
             return new ClusterStatus(cluster, List.of(), List.of(), monitor, List.of(only));
         }
         if (!hasMetadata) {
@@ -122,11 +122,13 @@ final class ClusterJudge {
                 nodes,
                 shards,
                 monitor,
-                findings.stream().sorted(Comparator.comparing(Finding::code)).toList());
+                findings.stream()
+                        .sorted(Comparator.comparing(ClusterFinding::code))
+                        .toList());
     }
 
     private void add(Code code, String node, String shard, String message) {
-        findings.add(new Finding(code, node, shard, message));
+        findings.add(new ClusterFinding(code, node, shard, message));
     }
 
     /** Goes by name, because a node that has moved may share its address with the record of one that is down. */

@@ -21,7 +21,7 @@ public record ClusterStatus(
         List<Node> nodes,
         List<ShardCondition> shards,
         Optional<NodeStatus.Monitor> monitor,
-        List<Finding> findings) {
+        List<ClusterFinding> findings) {
     /** Of a cluster or a shard. A degraded one takes writes. */
     public enum State {
         HEALTHY,
@@ -47,12 +47,12 @@ public record ClusterStatus(
     }
 
     /** Returns the state by the findings of at least this severity. */
-    public State state(Finding.Severity least) {
+    public State state(ClusterFinding.Severity least) {
         return findings.stream()
                 .map(finding -> finding.code().severity)
                 .findFirst()
                 .filter(worst -> worst.compareTo(least) <= 0)
-                .map(worst -> worst == Finding.Severity.CRITICAL ? State.DOWN : State.DEGRADED)
+                .map(worst -> worst == ClusterFinding.Severity.CRITICAL ? State.DOWN : State.DEGRADED)
                 .orElse(State.HEALTHY);
     }
 

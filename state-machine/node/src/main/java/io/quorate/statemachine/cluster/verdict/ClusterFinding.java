@@ -8,7 +8,7 @@ import java.util.Locale;
  *
  * @param node its name, or its address if nothing names it; empty if the finding is not about one node, and likewise {@code shard}
  */
-public record Finding(Code code, String node, String shard, String message) {
+public record ClusterFinding(Code code, String node, String shard, String message) {
     /** The worst first. */
     public enum Severity {
         /** The cluster is down. */
