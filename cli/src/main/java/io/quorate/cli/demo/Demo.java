@@ -76,6 +76,7 @@ public final class Demo extends LimitedRun<DemoReport> {
         int quarter = Math.max(1, entries.size() / 4);
         progress.step("feeding " + entries.size() + " entries");
         feed.feedTo(quarter);
+        SlowMembers.await(admin, SHARD);
         String leader = admin.typed().leader(SHARD).node().value();
         int number = NodeProcesses.number(leader);
         progress.step("killing the leader, " + leader + ", with -9");

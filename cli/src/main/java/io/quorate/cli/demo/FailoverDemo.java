@@ -65,6 +65,7 @@ public final class FailoverDemo extends LimitedRun<FailoverDemo.Result> {
             progress.step(
                     "appending entries; a node is replaced " + REPLACE_AFTER.toSeconds() + " s after it has failed");
             feed.awaitMore(10 * BATCH);
+            SlowMembers.await(admin, SHARD);
             FailoverAdmin.of(admin).enable(REPLACE_AFTER);
             return killAndWatch(nodes, admin, feed, kept);
         }

@@ -55,6 +55,7 @@ public final class RaidDemo extends LimitedRun<RaidReport> {
                 InputStream content = open()) {
             object = objects.store().write(new NewObject("file", FORM, Optional.empty()), content);
         }
+        SlowMembers.await(admin, SHARD);
         progress.step("killing " + String.join(" and ", names(KILLED)) + " with -9, and erasing their disks");
         for (int node : KILLED) {
             cluster.kill(node);

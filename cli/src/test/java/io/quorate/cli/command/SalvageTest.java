@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -129,6 +131,25 @@ class SalvageTest {
         nodes.stop("n1");
         start(1);
         assertThat(nodes.run("kv get s k")).isEqualTo("kept");
+    }
+
+    @Test
+    void theStoredNotesOnReplicasAndArchivesAreRead() throws IOException {
+        start(1);
+        nodes.run("init --voters 1");
+        store("salvage/s-n9-0123abcd", """
+                {"replica":{"id":"s-n9-0123abcd","node":"n9","shard":{"name":"s","generation":1,"engine":"raft","application":"kv"},
+                "lastLsn":7,"reason":"it was declared lost","unread":""},"address":"%s"}""".formatted(addresses.get(1)));
+        store("ended-archive/s", "{\"shard\":\"s\",\"place\":\"/archives/s\"}");
+
+        assertThat(nodes.run("salvage list")).contains("s-n9-0123abcd", "it was declared lost");
+        assertThat(nodes.attempt("status").out())
+                .contains("the replica of s on n9 was set aside", "its archive at /archives/s ends");
+    }
+
+    private void store(String key, String document) throws IOException {
+        new MetadataShard(nodes.replica("n1", "meta").orElseThrow())
+                .replace(key, Optional.empty(), Optional.of(new ObjectMapper().readValue(document, ObjectNode.class)));
     }
 
     private void start(int node) throws IOException {

@@ -78,7 +78,9 @@ final class GossipGroup implements MultiMasterGroup {
             if (file.isEmpty()
                     && Files.exists(files.log())
                     && !Directory.onDisk(files.log()).names().isEmpty()) {
-                throw new IOException(files.replica() + " is gone; wipe the node and add it again as a new peer");
+                throw new IOException(
+                        files.replica()
+                                + " is gone; move the data directory aside, since it may hold writes that no other replica has, and add the node as a new peer");
             }
             if (file.isEmpty() && start == Start.BOOTSTRAP) {
                 file = ReplicaFile.of(node.self(), ReplicaRoster.founding(shard.peers()));

@@ -83,7 +83,9 @@ record ReplicaFile(Origin self, ReplicaSet replicas, Map<Origin, String> address
             return Files.exists(file) ? Optional.of(decode(Bytes.wrap(Files.readAllBytes(file)))) : Optional.empty();
         } catch (CorruptFormatException e) {
             throw new IOException(
-                    file + " cannot be read: " + e.getMessage() + "; wipe the node and add it again as a new peer", e);
+                    file + " cannot be read: " + e.getMessage()
+                            + "; move the data directory aside, since it may hold writes that no other replica has, and add the node as a new peer",
+                    e);
         }
     }
 

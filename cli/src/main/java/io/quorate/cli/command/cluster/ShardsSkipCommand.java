@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
                     + " entry keeps its LSN, its writer is told that it was skipped, and the state does not change.",
             "",
             "Refused if a member has applied the entry; rebuild the halted replicas from the others instead (peers"
-                    + " remove, wipe the data directory, peers add). A skip cannot be undone.",
+                    + " remove, then peers add). A skip cannot be undone.",
             "",
             "Also refused if a member does not answer, so start it. It cannot be removed first, because halted"
                     + " replicas elect no leader. If it is permanently lost, name it with --without: the others, which must be a"

@@ -253,7 +253,7 @@ public final class EntrySkipping {
         String why = answers.refusals.isEmpty()
                 ? "the question was open for so long that it was withdrawn; try again"
                 : String.join("; ", answers.refusals)
-                        + ". Where some replicas have applied it, rebuild those that cannot: peers remove, wipe, peers add"
+                        + ". Where some replicas have applied it, rebuild those that cannot: peers remove, then peers add"
                         + answers.silent.stream()
                                 .map(node ->
                                         ". Start " + node + "; or, if it never comes back with its disk, repeat with"

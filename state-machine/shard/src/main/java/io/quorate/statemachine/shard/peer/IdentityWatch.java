@@ -162,7 +162,7 @@ public final class IdentityWatch {
                                 ? "it answers at " + member.address() + ", where the shards have this peer"
                                 : member.id() + " found it at the address of this peer")
                         + ". This data directory is a copy, or the original of one. Two processes with one identity would vote twice; "
-                        + "this one takes no part. Stop one of them, and let a copy come back with a wiped data directory, as a new peer");
+                        + "this one takes no part. Stop one of them, and let a copy come back with an empty data directory, as a new peer; keep its old directory");
     }
 
     private static boolean isSecond(Life one, Life other) {

@@ -82,7 +82,7 @@ class IdentityWatchTest {
         assertThat(copy.checkAlone(Duration.ofSeconds(10)))
                 .get()
                 .asString()
-                .contains(N1.id().toString(), "answers at h:1", "wiped data directory");
+                .contains(N1.id().toString(), "answers at h:1", "empty data directory");
         assertThat(greet(original)).isEmpty();
     }
 
