@@ -193,10 +193,11 @@ final class StandbyActions {
         Site successor = world.secondary(shard);
         world.ledger.unfence(shard.name);
         Reply reply = world.run(successor, "standby promote %s --yes", shard);
+        // A promotion that has begun continues by itself, so the operator must not go back.
         if (!reply.ok()
                 && !(reply.mayHaveChanged()
-                        && world.run(successor, "standby promote %s --yes", shard)
-                                .ok())) {
+                        && Waiting.until(Waiting.LIMIT, () -> world.run(successor, "standby promote %s --yes", shard)
+                                .ok()))) {
             return false;
         }
         if (fencesAtOnce) {
