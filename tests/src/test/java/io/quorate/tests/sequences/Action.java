@@ -18,9 +18,11 @@ record Action(
         Feature feature,
         int weight,
         Function<World, Stream<String>> choices,
-        BiConsumer<World, Step> effect) {
-    List<Step> possibleSteps(World world) {
-        return choices.apply(world).map(words -> Step.parse(name + " " + words)).toList();
+        BiConsumer<World, OperatorStep> effect) {
+    List<OperatorStep> possibleSteps(World world) {
+        return choices.apply(world)
+                .map(words -> OperatorStep.parse(name + " " + words))
+                .toList();
     }
 
     static List<Action> all() {

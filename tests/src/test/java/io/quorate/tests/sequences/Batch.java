@@ -47,7 +47,8 @@ final class Batch {
     private static Sequence.Result print(Sequence.Result result) {
         System.out.println("sequence " + result.name()
                 + result.failure()
-                        .map(failure -> " FAILED " + describe(failure) + "\n  steps: " + Step.format(result.steps()))
+                        .map(failure ->
+                                " FAILED " + describe(failure) + "\n  steps: " + OperatorStep.format(result.steps()))
                         .orElse(" passed: " + result.steps().size() + " steps, " + result.acknowledgedWrites()
                                 + " acknowledged writes"));
         return result;
@@ -61,7 +62,7 @@ final class Batch {
 
     private static String report(Sequence.Result failed, long deadline) {
         AtomicInteger trials = new AtomicInteger();
-        List<Step> shrunk = Shrinker.shrink(
+        List<OperatorStep> shrunk = Shrinker.shrink(
                 failed.steps(),
                 steps -> Optional.of(print(Sequence.replay(failed.name() + "-" + trials.incrementAndGet(), steps)))
                         .filter(trial -> trial.brokenRule().equals(failed.brokenRule()))
@@ -70,6 +71,6 @@ final class Batch {
         return failed.name() + ": " + describe(failed.failure().orElseThrow())
                 + "\n  trace: " + World.REPORTS.resolve(failed.name() + ".txt").toAbsolutePath()
                 + "\n  replay " + shrunk.size() + " of its " + failed.steps().size() + " steps: " + REPLAY
-                + "-Dquorate.steps='" + Step.format(shrunk) + "'";
+                + "-Dquorate.steps='" + OperatorStep.format(shrunk) + "'";
     }
 }

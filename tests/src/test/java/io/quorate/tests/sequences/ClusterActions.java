@@ -120,7 +120,7 @@ final class ClusterActions {
         return Choices.when(world.main.serves(Site.META), Choices.pairs(free, name -> layouts(world)));
     }
 
-    private static void create(World world, Step step) {
+    private static void create(World world, OperatorStep step) {
         if (world.run(
                         world.main,
                         "shards create %s --consensus %s --nodes %s",
@@ -154,7 +154,7 @@ final class ClusterActions {
                 shard -> layouts(world));
     }
 
-    private static void recreate(World world, Step step) {
+    private static void recreate(World world, OperatorStep step) {
         remove(world, world.shard(step));
         if (world.main.placement(step.argument(0)).isEmpty()) {
             create(world, step);
@@ -196,11 +196,11 @@ final class ClusterActions {
                 .ok();
     }
 
-    private static void removePeer(World world, Step step) {
+    private static void removePeer(World world, OperatorStep step) {
         world.run(world.main, "peers remove %s %s", step.argument(0), world.machine(step.argument(1)));
     }
 
-    private static void moveReplica(World world, Step step) {
+    private static void moveReplica(World world, OperatorStep step) {
         if (addPeer(world, step.argument(0), step.argument(2))) {
             removePeer(world, step);
         }
@@ -244,7 +244,7 @@ final class ClusterActions {
     }
 
     /** Failover is on only during this step, so that the steps alone say which nodes were replaced. */
-    private static void failover(World world, Step step) {
+    private static void failover(World world, OperatorStep step) {
         Machine failed = world.machine(step.argument(0));
         Machine spare = world.main.spare().findFirst().orElseThrow();
         world.start(spare);
@@ -275,7 +275,7 @@ final class ClusterActions {
                 .forEach(member -> member.keys(shard.name).ifPresent(surviving::addAll)));
         List<String> affected =
                 site.shards().filter(shard -> !site.hasQuorum(shard)).toList();
-        Set<Ledger.Write> before = Set.copyOf(world.ledger.owed());
+        Set<WriteLedger.Write> before = Set.copyOf(world.ledger.owed());
         List<Reply> replies = new ArrayList<>();
         boolean done = Waiting.until(Waiting.GRACE, () -> {
             Reply reply = world.run(site, "recover --lost %s --yes", lost);

@@ -62,7 +62,7 @@ final class FaultActions {
 
     private FaultActions() {}
 
-    private static BiConsumer<World, Step> onMachine(BiConsumer<World, Machine> effect) {
+    private static BiConsumer<World, OperatorStep> onMachine(BiConsumer<World, Machine> effect) {
         return (world, step) -> effect.accept(world, world.machine(step.argument(0)));
     }
 
@@ -158,7 +158,7 @@ final class FaultActions {
                 .filter(part -> Files.exists(machine.directory.resolve(part)));
     }
 
-    private static void loseFiles(World world, Step step) {
+    private static void loseFiles(World world, OperatorStep step) {
         Machine machine = world.machine(step.argument(0));
         whileStopped(world, machine, () -> {
             destroyCopies(world, machine, Set.of());

@@ -12,7 +12,7 @@ final class FencingChecks {
     private FencingChecks() {}
 
     static void check(World world) {
-        List<Ledger.Write> forbidden = world.ledger.acknowledgedDespiteFence();
+        List<WriteLedger.Write> forbidden = world.ledger.acknowledgedDespiteFence();
         RuleViolation.check(
                 forbidden.isEmpty(),
                 Rule.ONE_WRITABLE_SIDE,
@@ -55,8 +55,8 @@ final class FencingChecks {
                 || !site.members(shard).contains(informed)) {
             return false;
         }
-        Replica old = stale.replica(shard).get();
-        Replica current = informed.replica(shard).get();
+        SeenReplica old = stale.replica(shard).get();
+        SeenReplica current = informed.replica(shard).get();
         boolean removed = !site.members(shard).contains(stale)
                 && current.members().contains(informed.peer())
                 && !current.members().contains(stale.peer());

@@ -26,8 +26,8 @@ final class Generator {
         }
     }
 
-    Step next(World world) {
-        Map<Action, List<Step>> possible = new HashMap<>();
+    OperatorStep next(World world) {
+        Map<Action, List<OperatorStep>> possible = new HashMap<>();
         List<Action> lots = new ArrayList<>();
         weights.forEach((action, weight) -> {
             possible.put(
@@ -49,7 +49,7 @@ final class Generator {
     }
 
     /** Seeds with a standby spend their steps on one shard that can have one, in a small cluster. */
-    private boolean suitsFeatures(Step step) {
+    private boolean suitsFeatures(OperatorStep step) {
         boolean standby = features.contains(Feature.STANDBY);
         return switch (step.action()) {
             case "init" -> standby == Integer.parseInt(step.argument(0)) < 3;

@@ -10,8 +10,8 @@ final class LossChecks {
     private LossChecks() {}
 
     /** Returns the writes that are owed, but that a scan through the old seed list does not show. */
-    static List<Ledger.Write> unreadable(World world) {
-        List<Ledger.Write> owed = world.ledger.owed();
+    static List<WriteLedger.Write> unreadable(World world) {
+        List<WriteLedger.Write> owed = world.ledger.owed();
         Set<String> readable = new HashSet<>();
         world.shards().forEach(shard -> readable.addAll(scan(shard.primary, shard.name)));
         return owed.stream().filter(write -> !readable.contains(write.key())).toList();
@@ -20,17 +20,17 @@ final class LossChecks {
     static Set<String> scan(Site site, String shard) {
         Reply reply = Reply.of("kv scan " + shard + " --limit 100000 --timeout 1m --server " + site.seeds());
         RuleViolation.check(reply.ok(), Rule.THERE_IS_A_WAY_ON, () -> shard + " cannot be read: " + reply.text());
-        return Ledger.keysIn(reply.text());
+        return WriteLedger.keysIn(reply.text());
     }
 
     /** Stops all nodes, and searches their files for the unreadable writes. */
-    static void check(World world, List<Ledger.Write> unreadable) {
+    static void check(World world, List<WriteLedger.Write> unreadable) {
         if (unreadable.isEmpty()) {
             return;
         }
         world.machines().forEach(world::stop);
         Set<String> stored = new HashSet<>();
-        world.machines().forEach(machine -> stored.addAll(Ledger.keysIn(Disk.contents(machine.directory))));
+        world.machines().forEach(machine -> stored.addAll(WriteLedger.keysIn(Disk.contents(machine.directory))));
         requireNone(
                 world,
                 Rule.LAST_COPY_IS_KEPT,
@@ -47,7 +47,7 @@ final class LossChecks {
                         .toList());
     }
 
-    private static void requireNone(World world, Rule rule, String fate, List<Ledger.Write> writes) {
+    private static void requireNone(World world, Rule rule, String fate, List<WriteLedger.Write> writes) {
         RuleViolation.check(
                 writes.isEmpty(),
                 rule,

@@ -160,10 +160,10 @@ final class Machine {
     }
 
     /** Returns the replica as of the last refresh, if the node is up. */
-    Optional<Replica> replica(String shard) {
+    Optional<SeenReplica> replica(String shard) {
         for (JsonNode replica : status.path("shards")) {
             if (isUp() && replica.path("shard").asText().equals(shard)) {
-                return Optional.of(Replica.of(replica));
+                return Optional.of(SeenReplica.of(replica));
             }
         }
         return Optional.empty();
@@ -185,7 +185,7 @@ final class Machine {
                                 .put("shard", shard)
                                 .put("timeoutMillis", CALL.toMillis())
                                 .put("query", Base64.getEncoder().encodeToString(query.toArray()))))
-                .map(answer -> Ledger.keysInBase64(answer.path("answer").asText()));
+                .map(answer -> WriteLedger.keysInBase64(answer.path("answer").asText()));
     }
 
     /** Brings {@link #holds} up to date, if the node is up. */

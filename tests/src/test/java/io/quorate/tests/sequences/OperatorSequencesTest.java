@@ -42,7 +42,7 @@ class OperatorSequencesTest {
     private static Stream<Supplier<Sequence.Result>> written(String text) {
         String[] lists = text.split("\\|");
         return IntStream.range(0, lists.length)
-                .mapToObj(index -> () -> Sequence.replay("replay" + index, Step.parseAll(lists[index])));
+                .mapToObj(index -> () -> Sequence.replay("replay" + index, OperatorStep.parseAll(lists[index])));
     }
 
     private static Stream<Supplier<Sequence.Result>> seeds(int defaultCount) {

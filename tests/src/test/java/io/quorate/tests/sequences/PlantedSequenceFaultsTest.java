@@ -17,7 +17,9 @@ class PlantedSequenceFaultsTest {
     void eachCheckFindsItsPlantedFault() {
         List<Optional<String>> broken = Batch.inParallel(Stream.of(Rule.values())
                 .map(rule -> () -> Sequence.replay(
-                                "planted" + rule.ordinal(), Step.parseAll(ONE_SHARD), world -> plant(rule, world))
+                                "planted" + rule.ordinal(),
+                                OperatorStep.parseAll(ONE_SHARD),
+                                world -> plant(rule, world))
                         .brokenRule()));
 
         assertThat(broken)

@@ -9,7 +9,7 @@ final class Runbook {
     private final World world;
     private final Remedies remedies;
     private final List<String> complaints = new ArrayList<>();
-    private List<Ledger.Write> unreadable = List.of();
+    private List<WriteLedger.Write> unreadable = List.of();
 
     Runbook(World world) {
         this.world = world;

@@ -14,7 +14,7 @@ final class Sequence {
      */
     record Result(
             String name,
-            List<Step> steps,
+            List<OperatorStep> steps,
             List<String> succeeded,
             int acknowledgedWrites,
             Optional<Throwable> failure) {
@@ -24,7 +24,7 @@ final class Sequence {
     }
 
     private final World world;
-    private final List<Step> steps = new ArrayList<>();
+    private final List<OperatorStep> steps = new ArrayList<>();
     private final List<String> succeeded = new ArrayList<>();
 
     private Sequence(World world) {
@@ -42,14 +42,14 @@ final class Sequence {
     }
 
     /** Runs the steps that are possible when their turn comes, and skips the others. */
-    static Result replay(String name, List<Step> steps) {
+    static Result replay(String name, List<OperatorStep> steps) {
         return replay(name, steps, world -> {});
     }
 
     /** The same, with a planted fault after the last step, of which the model and the ledger are not told. */
-    static Result replay(String name, List<Step> steps, Consumer<World> planted) {
+    static Result replay(String name, List<OperatorStep> steps, Consumer<World> planted) {
         return run(name, sequence -> {
-            for (Step step : steps) {
+            for (OperatorStep step : steps) {
                 if (Action.named(step.action()).possibleSteps(sequence.world).contains(step)) {
                     sequence.perform(step);
                 }
@@ -73,7 +73,7 @@ final class Sequence {
         return new Result(name, sequence.steps, sequence.succeeded, world.ledger.acknowledgedCount(), failure);
     }
 
-    private void perform(Step step) {
+    private void perform(OperatorStep step) {
         steps.add(step);
         world.trace("STEP " + steps.size() + ": " + step);
         world.ledger.nextStep();

@@ -33,7 +33,7 @@ class SequenceScenariosTest {
     }
 
     private static void check(String name, String text) {
-        List<Step> steps = Step.parseAll(text);
+        List<OperatorStep> steps = OperatorStep.parseAll(text);
 
         Sequence.Result result =
                 Batch.run(Stream.of(() -> Sequence.replay(name, steps))).get(0);

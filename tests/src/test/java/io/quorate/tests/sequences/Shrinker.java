@@ -15,12 +15,14 @@ final class Shrinker {
      *
      * @param trial runs a candidate; if it fails in the same way, returns the steps that were carried out
      */
-    static List<Step> shrink(
-            List<Step> failing, Function<List<Step>, Optional<List<Step>>> trial, BooleanSupplier hasTime) {
-        List<Step> best = failing;
+    static List<OperatorStep> shrink(
+            List<OperatorStep> failing,
+            Function<List<OperatorStep>, Optional<List<OperatorStep>>> trial,
+            BooleanSupplier hasTime) {
+        List<OperatorStep> best = failing;
         for (int length = Math.max(1, best.size() / 2); length > 0; length /= 2) {
             for (int end = best.size(); end > 1 && hasTime.getAsBoolean(); end = Math.min(end - length, best.size())) {
-                List<Step> candidate = new ArrayList<>(best);
+                List<OperatorStep> candidate = new ArrayList<>(best);
                 candidate.subList(Math.max(1, end - length), end).clear();
                 best = trial.apply(candidate).orElse(best);
             }

@@ -7,17 +7,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ShrinkerTest {
-    private static final List<Step> FAILING =
-            Step.parseAll("init 3 3; status; stop a1; swap; stop a2; status; swap; recover a1; status");
+    private static final List<OperatorStep> FAILING =
+            OperatorStep.parseAll("init 3 3; status; stop a1; swap; stop a2; status; swap; recover a1; status");
 
     @Test
     void onlyTheFirstStepAndThoseThatTheFailureNeedsRemain() {
-        List<Step> needed = Step.parseAll("stop a1; recover a1");
+        List<OperatorStep> needed = OperatorStep.parseAll("stop a1; recover a1");
 
-        List<Step> shrunk = Shrinker.shrink(
+        List<OperatorStep> shrunk = Shrinker.shrink(
                 FAILING, steps -> Optional.of(steps).filter(kept -> kept.containsAll(needed)), () -> true);
 
-        assertThat(Step.format(shrunk)).isEqualTo("init 3 3; stop a1; recover a1");
+        assertThat(OperatorStep.format(shrunk)).isEqualTo("init 3 3; stop a1; recover a1");
     }
 
     @Test

@@ -131,7 +131,7 @@ final class Site {
     boolean isStandby(String shard) {
         return leader(shard)
                 .flatMap(machine -> machine.replica(shard))
-                .filter(Replica::standby)
+                .filter(SeenReplica::standby)
                 .isPresent();
     }
 
@@ -162,7 +162,7 @@ final class Site {
         return World.SHARD_NAMES.stream()
                 .flatMap(shard -> up()
                         .flatMap(machine -> machine.replica(shard).stream())
-                        .collect(Collectors.groupingBy(Replica::generation))
+                        .collect(Collectors.groupingBy(SeenReplica::generation))
                         .values()
                         .stream())
                 .anyMatch(group -> group.stream().noneMatch(replica -> replica.leads() || replica.isGossip())

@@ -135,7 +135,7 @@ final class StandbyActions {
         site.refresh();
         return site.leader(shard.name)
                 .flatMap(leader -> leader.replica(shard.name))
-                .map(Replica::lsn)
+                .map(SeenReplica::lsn)
                 .orElse(-1L);
     }
 

@@ -22,7 +22,7 @@ final class World implements AutoCloseable {
     static final List<String> SHARD_NAMES = List.of("s", "t");
     static final Path REPORTS = Path.of("target", "sequences");
 
-    final Ledger ledger = new Ledger();
+    final WriteLedger ledger = new WriteLedger();
     final Writers writers = new Writers(ledger);
     final Site main;
     final Site remote;
@@ -80,7 +80,7 @@ final class World implements AutoCloseable {
     }
 
     /** Returns the shard that a step's first argument names. */
-    Shard shard(Step step) {
+    Shard shard(OperatorStep step) {
         return shards.get(step.argument(0));
     }
 

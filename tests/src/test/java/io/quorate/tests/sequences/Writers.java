@@ -29,7 +29,7 @@ final class Writers implements AutoCloseable {
 
     private record Writer(String label, Site site, QuorateClient client) {}
 
-    private final Ledger ledger;
+    private final WriteLedger ledger;
     private final ClientThreads threads = ClientThreads.of(1);
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("writers"));
@@ -38,7 +38,7 @@ final class Writers implements AutoCloseable {
     private Map<String, List<String>> targets = Map.of();
     private int ticks;
 
-    Writers(Ledger ledger) {
+    Writers(WriteLedger ledger) {
         this.ledger = ledger;
         timer.scheduleWithFixedDelay(this::tick, PAUSE_MILLIS, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -99,7 +99,7 @@ final class Writers implements AutoCloseable {
     }
 
     private CompletableFuture<Optional<String>> write(Writer writer, String shard) {
-        Ledger.Write write = ledger.send(shard, writer.site());
+        WriteLedger.Write write = ledger.send(shard, writer.site());
         Bytes key = Bytes.utf8(write.key());
         CompletableFuture<Optional<String>> answer = KvClient.of(writer.client().shard(new ShardId(shard)))
                 .putAsync(key, key)

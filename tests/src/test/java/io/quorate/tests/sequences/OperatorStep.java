@@ -5,26 +5,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** An action with its arguments, written as words: {@code create s raft a1,a2}. */
-record Step(String action, List<String> arguments) {
-    Step {
+record OperatorStep(String action, List<String> arguments) {
+    OperatorStep {
         arguments = List.copyOf(arguments);
     }
 
-    static Step parse(String text) {
+    static OperatorStep parse(String text) {
         List<String> words = List.of(text.strip().split("\\s+"));
-        return new Step(words.get(0), words.subList(1, words.size()));
+        return new OperatorStep(words.get(0), words.subList(1, words.size()));
     }
 
     /** Parses steps that are separated by semicolons or line ends. */
-    static List<Step> parseAll(String text) {
+    static List<OperatorStep> parseAll(String text) {
         return Stream.of(text.split("[;\n]"))
                 .filter(part -> !part.isBlank())
-                .map(Step::parse)
+                .map(OperatorStep::parse)
                 .toList();
     }
 
-    static String format(List<Step> steps) {
-        return steps.stream().map(Step::toString).collect(Collectors.joining("; "));
+    static String format(List<OperatorStep> steps) {
+        return steps.stream().map(OperatorStep::toString).collect(Collectors.joining("; "));
     }
 
     String argument(int index) {

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Every write of a sequence, and what has excused its loss. Each write has a key of its own. Thread-safe. */
-final class Ledger {
+final class WriteLedger {
     private static final Pattern KEY = Pattern.compile("k[0-9]+x[0-9a-z]{8}");
 
     /** @param step the number of steps that had begun when it was sent */

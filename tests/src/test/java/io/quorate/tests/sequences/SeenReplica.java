@@ -5,9 +5,9 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import java.util.List;
 
 /** What a node reports of one of its replicas. Members are peer ids. */
-record Replica(long generation, String engine, boolean leads, boolean standby, List<String> members, long lsn) {
-    static Replica of(JsonNode json) {
-        return new Replica(
+record SeenReplica(long generation, String engine, boolean leads, boolean standby, List<String> members, long lsn) {
+    static SeenReplica of(JsonNode json) {
+        return new SeenReplica(
                 json.path("generation").asLong(),
                 DescriptorJson.readConsensus(json.path("descriptor")).engine(),
                 json.path("leads").asBoolean(),
