@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -72,13 +71,6 @@ public record ReplicaSet(long version, List<Origin> replicas) {
     /** Returns whether an origin is configured. */
     public boolean contains(Origin origin) {
         return replicas.contains(origin);
-    }
-
-    /** Returns the replica on a node. */
-    public Optional<Origin> find(NodeId node) {
-        return replicas.stream()
-                .filter(replica -> replica.peer().node().equals(node))
-                .findFirst();
     }
 
     /**

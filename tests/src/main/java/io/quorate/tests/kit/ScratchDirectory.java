@@ -1,12 +1,10 @@
 package io.quorate.tests.kit;
 
+import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 
 /** A temporary directory that goes when it is closed. */
 final class ScratchDirectory implements AutoCloseable {
@@ -30,11 +28,8 @@ final class ScratchDirectory implements AutoCloseable {
 
     @Override
     public void close() {
-        try (Stream<Path> files = Files.walk(root)) {
-            List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-            for (Path file : deepestFirst) {
-                Files.deleteIfExists(file);
-            }
+        try {
+            DurableFiles.deleteTree(root);
         } catch (IOException e) {
             throw new UncheckedIOException("removing " + root, e);
         }

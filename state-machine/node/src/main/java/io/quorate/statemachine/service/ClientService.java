@@ -23,9 +23,4 @@ public final class ClientService implements BindableService {
                 .addMethod(QuorateMethods.STREAM, (call, headers) -> new ClientStream(call, served))
                 .build();
     }
-
-    /** Bytes of requests that shards work on now. */
-    public long bytesInWork() {
-        return served.bytesInWork();
-    }
 }

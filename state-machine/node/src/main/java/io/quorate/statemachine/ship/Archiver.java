@@ -1,6 +1,5 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
@@ -28,8 +27,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,27 +35,19 @@ import org.slf4j.LoggerFactory;
  * Writes one shard's log, and now and then its state, to an archive, for as long as this node leads the shard. What the archive does not have
  * stays in the shard's log, so an archive that is away for long loses nothing. Runs in a thread of its own.
  */
-final class Archiver implements Runnable, SlotSender {
+final class Archiver extends RetryingSender {
     private static final Logger log = LoggerFactory.getLogger(Archiver.class);
     private static final SliceLimits RECORD = Batching.DEFAULT.limits();
     private static final int OBJECT_BYTES = 16 << 20;
     private static final Duration IDLE = Duration.ofMillis(500);
 
-    private final SlotSource source;
     private final ArchiveTarget target;
     private final ArchiveBacklog backlog;
     private final Function<String, ArchiveStore> stores;
-    private final Backoff backoff;
-    private final SplittableRandom random;
-    private final Thread thread;
 
-    private volatile boolean closed;
-    private volatile Optional<String> problem = Optional.of("not opened yet");
     private volatile long archived;
     private volatile long bytes;
     private volatile long evenNanos = System.nanoTime();
-    private volatile long allFailures;
-    private int failures;
     private boolean toldOfStrays;
 
     /** Whether the log may not know what is archived: by that alone the next leader tells an empty mount point from a new archive. */
@@ -67,19 +56,10 @@ final class Archiver implements Runnable, SlotSender {
     private Optional<Boolean> begun = Optional.empty();
 
     Archiver(SlotSource source, Function<String, ArchiveStore> stores, Backoff backoff, long seed) {
-        this.source = source;
+        super(source, ShardShipping.Receiver.ARCHIVE, backoff, seed);
         this.target = ArchiveTarget.parse(source.target());
         this.backlog = new ArchiveBacklog(source, target.maxBacklogBytes());
         this.stores = stores;
-        this.backoff = backoff;
-        this.random = new SplittableRandom(seed);
-        this.thread = DaemonThreads.unstarted("archive-" + source.name(), this);
-    }
-
-    @Override
-    public void start() {
-        source.shard().shipping().sending(source.slot(), ShardShipping.Receiver.ARCHIVE, this::progress);
-        thread.start();
     }
 
     @Override
@@ -88,26 +68,13 @@ final class Archiver implements Runnable, SlotSender {
             try {
                 archive();
             } catch (IOException | StandbyLostException | ReadUnavailableException | UncheckedIOException e) {
-                failed(e);
+                failed(log, "nothing is archived", e);
             } catch (RuntimeException | Error e) {
-                failed(e);
+                failed(log, "nothing is archived", e);
                 log.error("[{}] archiving to {} met a bug; tried again", source.name(), target.place(), e);
             }
-            try {
-                TimeUnit.NANOSECONDS.sleep(backoff.pause(Math.max(0, failures - 1), random));
-            } catch (InterruptedException e) {
-                closed = true; // nobody else interrupts it
-            }
+            pause(failures);
         }
-    }
-
-    private void failed(Throwable e) {
-        problem = Optional.of(String.valueOf(e.getMessage()));
-        if (!closed && Integer.bitCount(failures) <= 1) { // the first, and then less and less often
-            log.warn("[{}] nothing is archived: {}; tried again", source.name(), e.getMessage());
-        }
-        failures++;
-        allFailures++; // by this thread only
     }
 
     private LogHistory history() {
@@ -360,7 +327,8 @@ final class Archiver implements Runnable, SlotSender {
         return writer.finish(new Archive.Content(lsn, lsn, time, time, copy[0].history()));
     }
 
-    private ShipProgress progress() {
+    @Override
+    ShipProgress progress() {
         Duration age = Duration.ofNanos(System.nanoTime() - evenNanos);
         return source.progress(new Lsn(archived), Optional.of(age), bytes, allFailures, problem);
     }
@@ -368,17 +336,5 @@ final class Archiver implements Runnable, SlotSender {
     @Override
     public Optional<Rejected> backPressure() {
         return backlog.refusal();
-    }
-
-    @Override
-    public boolean serves(SlotSource other) {
-        return thread.isAlive() && source.equals(other);
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-        thread.interrupt();
-        source.shard().shipping().sendingEnded(source.slot());
     }
 }

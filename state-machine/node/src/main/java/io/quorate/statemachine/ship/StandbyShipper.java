@@ -1,6 +1,5 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.wal.log.Bytes;
@@ -22,8 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends one shard's log to one standby, for as long as this node leads the shard: from where the standby is, several requests at a time. Runs in a thread of its own.
  */
-final class StandbyShipper implements Runnable, SlotSender {
+final class StandbyShipper extends RetryingSender {
     private static final Logger log = LoggerFactory.getLogger(StandbyShipper.class);
     private static final int STATE_BYTES = 256 << 10;
     private static final Duration IDLE = Duration.ofMillis(200);
@@ -39,23 +36,13 @@ final class StandbyShipper implements Runnable, SlotSender {
     /** Failures that make the pause longer, to under two seconds: a standby that is in reach must not take it for our end. */
     static final int MOST_COUNTED_WHERE_GREETED = 5;
 
-    private final SlotSource source;
     private final ShipTarget target;
     private final Function<String, StandbyLink> connect;
-    private final Backoff backoff;
-    private final SplittableRandom random;
     private final StandbyNews news;
     private final BatchFit fit;
-    private final Thread thread;
 
-    private volatile boolean closed;
-    private volatile Optional<String> problem = Optional.of("not connected yet");
     private volatile long applied;
     private volatile long sentBytes;
-    private volatile long allFailures;
-
-    /** Since the standby last took something. */
-    private int failures;
 
     /** In which this node led when the present attempt began. */
     private long epoch;
@@ -75,20 +62,11 @@ final class StandbyShipper implements Runnable, SlotSender {
     private long worthConfirming;
 
     StandbyShipper(SlotSource source, Function<String, StandbyLink> connect, Backoff backoff, long seed) {
-        this.source = source;
+        super(source, ShardShipping.Receiver.STANDBY, backoff, seed);
         this.target = ShipTarget.parse(source.target());
         this.fit = new BatchFit(target.batching());
         this.connect = connect;
-        this.backoff = backoff;
-        this.random = new SplittableRandom(seed);
         this.news = new StandbyNews(source.shard());
-        this.thread = DaemonThreads.unstarted("ship-" + source.name(), this);
-    }
-
-    @Override
-    public void start() {
-        source.shard().shipping().sending(source.slot(), ShardShipping.Receiver.STANDBY, this::progress);
-        thread.start();
     }
 
     @Override
@@ -110,16 +88,16 @@ final class StandbyShipper implements Runnable, SlotSender {
                 }
                 PromotionWatch.fenceIfPromoted(source, e.answer());
                 stopIfDiverged(e.answer());
-                failed(address, e);
+                failed(log, "nothing is sent to " + address, e);
             } catch (StandbyLostException | ReadUnavailableException e) {
                 if (slow) { // a proxy, or a standby of an earlier build, cuts requests that take too long
                     fit.tooLarge(System.nanoTime());
                 }
                 next = Optional.empty();
-                failed(address, e);
+                failed(log, "nothing is sent to " + address, e);
             } catch (RuntimeException | Error e) {
                 next = Optional.empty();
-                failed(address, e);
+                failed(log, "nothing is sent to " + address, e);
                 log.error("[{}] sending to {} met a bug; tried again", source.name(), address, e);
             }
 
@@ -130,24 +108,6 @@ final class StandbyShipper implements Runnable, SlotSender {
                 tried++;
                 pause(failures);
             }
-        }
-    }
-
-    private void failed(String address, Throwable e) {
-        String why = String.valueOf(e.getMessage());
-        if (!closed && Integer.bitCount(failures) <= 1) { // the first, and then less and less often
-            log.warn("[{}] nothing is sent to {}: {}; tried again", source.name(), address, why);
-        }
-        problem = Optional.of(why);
-        failures++;
-        allFailures++;
-    }
-
-    private void pause(int failed) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(backoff.pause(Math.max(0, failed - 1), random));
-        } catch (InterruptedException e) {
-            closed = true; // nobody else interrupts it
         }
     }
 
@@ -393,25 +353,14 @@ final class StandbyShipper implements Runnable, SlotSender {
         }
     }
 
-    private ShipProgress progress() {
-        return source.progress(new Lsn(applied), news.lag(), sentBytes, allFailures, problem);
-    }
-
     @Override
-    public boolean serves(SlotSource other) {
-        return thread.isAlive() && source.equals(other);
+    ShipProgress progress() {
+        return source.progress(new Lsn(applied), news.lag(), sentBytes, allFailures, problem);
     }
 
     @Override
     public void dismiss() {
         close();
         new Farewell(source, target, connect, backoff, random.nextLong()).start();
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-        thread.interrupt();
-        source.shard().shipping().sendingEnded(source.slot());
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.replica;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.store.KeyGaps;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateSnapshot;
@@ -190,18 +191,11 @@ public final class StateCopy {
         /** Goes on with a value whose beginning is in the part that ends here. */
         private void append(Keyspace keyspace, Row row) {
             if (bytes > 0) {
-                end(keyspace, Optional.of(successor(row.key())));
+                end(keyspace, Optional.of(KeyGaps.successor(row.key())));
             }
             Range range = new Range(keyspace.ordinal(), row.key(), Optional.of(from));
             wanted = wanted && receiver.take(new ShippedState(copy, number, false, true, range, List.of(row)));
             number++;
-        }
-
-        /** The first key behind one. */
-        private static Bytes successor(Bytes key) {
-            byte[] next = new byte[key.length() + 1];
-            key.copyTo(next, 0);
-            return Bytes.wrap(next);
         }
 
         private void end(Keyspace keyspace, Optional<Bytes> to) {

@@ -15,10 +15,6 @@ final class SequenceRing {
         return lowWater;
     }
 
-    long last() {
-        return last;
-    }
-
     /** Sequences between the low-water mark and the last one given. */
     long span() {
         return last - lowWater;
