@@ -134,14 +134,14 @@ class AdminCodecTest {
         Bytes reply = new AdminReply.Done(Bytes.EMPTY).encode().joined();
         assertNamed("unknown type 2", reply, AdminReply::decode, 2);
         assertNamed("error without a name", reply, AdminReply::decode, 1, 0, 0, 0, 0);
-        assertNamed("4 bytes wanted, 0 left", reply, AdminReply::decode, 0);
-        assertNamed("2147483647 bytes wanted", reply, AdminReply::decode, 0, 0x7f, -1, -1, -1);
-        assertNamed("-1 bytes wanted", reply, AdminReply::decode, 0, -1, -1, -1, -1);
-        assertNamed("1 bytes after the end", reply, AdminReply::decode, 0, 0, 0, 0, 0, 9);
+        assertNamed("ends within 4 bytes from byte 1: it has 1", reply, AdminReply::decode, 0);
+        assertNamed("ends within 2147483647 bytes", reply, AdminReply::decode, 0, 0x7f, -1, -1, -1);
+        assertNamed("ends within -1 bytes", reply, AdminReply::decode, 0, -1, -1, -1, -1);
+        assertNamed("1 bytes after its end", reply, AdminReply::decode, 0, 0, 0, 0, 0, 9);
         assertNamed("not UTF-8", reply, AdminReply::decode, 1, 0, 1, -1, 0, 0);
         Bytes call = new AdminCall("status", Bytes.EMPTY).encode().joined();
         assertNamed("operation name of 0 characters", call, AdminCall::decode, 0, 0, 0, 0, 0, 0);
-        assertNamed("1 bytes after the end", call, AdminCall::decode, 0, 1, 'a', 0, 0, 0, 0, 9);
+        assertNamed("1 bytes after its end", call, AdminCall::decode, 0, 1, 'a', 0, 0, 0, 0, 9);
     }
 
     /** Puts another frame in the place of that of a message. */
