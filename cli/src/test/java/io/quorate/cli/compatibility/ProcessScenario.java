@@ -35,7 +35,7 @@ final class ProcessScenario {
         cli.run("bench growth --consensus paxos --keys 100 --warmup 0s --duration 1s" + SMALL);
         cli.run("bench idle --consensus paxos --shards 1 --settle 0s --duration 1s" + SMALL);
         cli.run("bench gossip --entries 1000 --duration 1s" + SMALL);
-        cli.run("demo --consensus gossip --input @/input --directory @/demo-gossip --timeout 10m");
+        cli.run("demo --consensus gossip --directory @/demo-gossip --timeout 10m");
         cli.run("demo failover --directory @/demo-failover --timeout 10m");
         addRunningNode(snapshot, directory);
         addRunning(snapshot, "dev", "--directory @/dev", directory);
