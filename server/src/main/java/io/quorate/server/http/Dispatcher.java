@@ -101,7 +101,8 @@ final class Dispatcher {
     private HttpReply serve(Request request, HttpCall call) throws IOException {
         Lane lane = call.route().lane();
         guard.check(call);
-        LaneLimiter limiter = limiters.get(lane);
+        boolean confirms = lane == Lane.ADMIN && !call.caller().has(AccessRole.OPERATOR);
+        LaneLimiter limiter = limiters.get(confirms ? Lane.CONFIRMATIONS : lane);
         if (limiter != null) {
             limiter.enter(call.caller().authenticated() ? call.caller().name() : Request.getRemoteAddr(request));
             Request.addCompletionListener(request, failure -> limiter.leave());
@@ -111,7 +112,7 @@ final class Dispatcher {
             call.readBody();
         }
         // A writer only confirms slots, and could flood the audit log with that.
-        HttpReply reply = lane == Lane.ADMIN && call.caller().has(AccessRole.OPERATOR)
+        HttpReply reply = lane == Lane.ADMIN && !confirms
                 ? audited(request, call)
                 : call.route().action().answer(call);
         boolean compress = lane == Lane.STATUS

@@ -11,6 +11,8 @@ public enum Lane {
     STATUS(32, 0, 100, 0),
     /** These requests are written to the audit log. */
     ADMIN(8, 0, 20, 64 << 10),
+    /** Limits writers on {@link #ADMIN} routes, so that those who wait for a shard do not lock out the operator who repairs it. */
+    CONFIRMATIONS(8, 0, 20, 0),
     KEYS(64, 0, 10_000, 2 << 20);
 
     /** 0 for no limit. */

@@ -3,6 +3,7 @@ package io.quorate.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -142,6 +144,32 @@ class DispatcherTest {
         cut.shutdownOutput();
         assertProblem(answer(cut), 400, "INCOMPLETE");
         assertThat(calls).hasValue(0);
+    }
+
+    @Test
+    void waitingWritersLeaveRoomForOperators() throws IOException {
+        HttpRoute route = new HttpRoute("PUT", "/slot", Optional.empty(), Lane.ADMIN, Set.of(), call -> {
+            calls.incrementAndGet();
+            return call.caller().has(AccessRole.OPERATOR) ? HttpReply.empty(200) : released.join();
+        });
+        NodeId node = new NodeId("n1");
+        AccessPolicy policy =
+                AccessPolicy.builder().certificate("n1", AccessRole.NODE).build();
+        AtomicReference<AccessControl> access = new AtomicReference<>(new AccessControl(node, Optional.of(policy)));
+        server = NodeHttpServer.start(
+                LOOPBACK, Optional.empty(), new RequestGuard(LOOPBACK, Optional.empty(), access::get), List.of(route));
+        List<Socket> held = new ArrayList<>();
+        for (int i = 0; i < Lane.CONFIRMATIONS.maxRunning; i++) {
+            held.add(open("PUT /slot", HOST));
+        }
+        Awaitility.await().until(() -> calls.get() == held.size());
+        assertProblem(send("PUT /slot", HOST), 503, "BUSY");
+
+        access.set(new AccessControl(node, Optional.empty())); // Without a policy, every caller is an operator.
+        assertThat(send("PUT /slot", HOST)).startsWith("HTTP/1.1 200");
+        for (Socket socket : held) {
+            socket.close();
+        }
     }
 
     @Test
