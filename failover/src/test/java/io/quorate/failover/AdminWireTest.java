@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.StreamSupport;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -120,7 +121,7 @@ class AdminWireTest {
         for (String field : List.of("voters", "previousVoters", "removed")) {
             for (JsonNode set : json.findValues(field)) {
                 if (set instanceof ArrayNode array) {
-                    List<JsonNode> sorted = array.valueStream()
+                    List<JsonNode> sorted = StreamSupport.stream(array.spliterator(), false)
                             .sorted(Comparator.comparing(JsonNode::asText))
                             .toList();
                     array.removeAll().addAll(sorted);

@@ -17,9 +17,11 @@ import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
+import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Lsn;
 import java.lang.annotation.Retention;
@@ -54,8 +56,7 @@ public final class AdminJson {
     public @interface IfSet {}
 
     private static final ObjectMapper MAPPER = JsonMapper.builder()
-            .addModule(new ValueBindings().module())
-            .annotationIntrospector(new AbsentFields())
+            .addModule(new ValueBindings().module().setDeserializerModifier(new UnwrappedFields()))
             .defaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
             .withConfigOverride(
@@ -68,7 +69,8 @@ public final class AdminJson {
             .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-            .build();
+            .build()
+            .setAnnotationIntrospectors(new JacksonAnnotationIntrospector(), new AbsentFields());
 
     private AdminJson() {}
 
@@ -117,6 +119,11 @@ public final class AdminJson {
 
     private static final class AbsentFields extends JacksonAnnotationIntrospector {
         private static final long serialVersionUID = 1;
+
+        @Override
+        public NameTransformer findUnwrappingNameTransformer(AnnotatedMember field) {
+            return null; // UnwrappedFields reads them.
+        }
 
         @Override
         public JsonSetter.Value findSetterInfo(Annotated field) {

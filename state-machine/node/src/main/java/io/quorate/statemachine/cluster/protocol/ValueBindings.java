@@ -171,12 +171,6 @@ final class ValueBindings {
         public T getEmptyValue(DeserializationContext context) {
             return read.apply(form.cast(0L)); // Only an LSN may be absent.
         }
-
-        @Override
-        public JsonDeserializer<T> unwrappingDeserializer(NameTransformer names) {
-            // Jackson unwraps a field only if it gets another instance here.
-            return new Reader<>(form, read);
-        }
     }
 
     private static final class OptionalReader extends JsonDeserializer<Optional<?>> implements ContextualDeserializer {
