@@ -1,20 +1,18 @@
 package io.quorate.server.api;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.server.api.ApiViews.TopologyView;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.cluster.verdict.Finding;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.wal.membership.MemberState;
@@ -55,7 +53,7 @@ final class TopologySurvey implements AutoCloseable {
 
     private final AtomicBoolean invalid = new AtomicBoolean(true);
     private volatile Set<String> discovered = Set.of();
-    private final AtomicReference<Optional<List<Finding>>> scraped = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<List<ClusterFinding>>> scraped = new AtomicReference<>(Optional.empty());
 
     /** Guarded by {@link #scraped}. */
     private CompletableFuture<Void> scrape = CompletableFuture.completedFuture(null);
@@ -172,7 +170,7 @@ final class TopologySurvey implements AutoCloseable {
     }
 
     /** Returns the findings for a scrape, which a silent node must not hold up: if the survey is slow, those of the previous one. */
-    Optional<List<Finding>> findings() {
+    Optional<List<ClusterFinding>> findings() {
         CompletableFuture<Void> survey;
         synchronized (scraped) {
             if (scrape.isDone()) {
@@ -188,21 +186,13 @@ final class TopologySurvey implements AutoCloseable {
     }
 
     private Optional<PlannerReport> askPlanner(String address, boolean changed) {
-        ObjectNode arguments = ClusterCalls.none().put("limit", HISTORY_LIMIT);
+        FailoverJson.Query query = new FailoverJson.Query(false, HISTORY_LIMIT);
         planner.start(
                 changed ? Duration.ZERO : PLANNER_INTERVAL,
                 () -> new PlannerReport(
-                        calls.call(
-                                        address,
-                                        FailoverModule.STATUS,
-                                        AdminJson.read(arguments, FailoverJson.Query.class),
-                                        ClusterCalls.STEP)
+                        calls.call(address, FailoverModule.STATUS, query, ClusterCalls.STEP)
                                 .value(),
-                        calls.call(
-                                        address,
-                                        FailoverModule.HISTORY,
-                                        AdminJson.read(arguments, FailoverJson.Query.class),
-                                        ClusterCalls.STEP)
+                        calls.call(address, FailoverModule.HISTORY, query, ClusterCalls.STEP)
                                 .value()));
         return planner.await().value();
     }

@@ -30,8 +30,8 @@ final class Generator {
         }
     }
 
-    Step next(World world) {
-        Map<Action, List<Step>> possible = new HashMap<>();
+    OperatorStep next(World world) {
+        Map<Action, List<OperatorStep>> possible = new HashMap<>();
         List<Action> lots = new ArrayList<>();
         weights.forEach((action, weight) -> {
             possible.put(
@@ -53,7 +53,7 @@ final class Generator {
     }
 
     /** Seeds with a standby spend their steps on one shard that can have one, in a small cluster. */
-    private boolean suitsFeatures(Step step) {
+    private boolean suitsFeatures(OperatorStep step) {
         if (step.action().matches("(re)?create")
                 && !step.argument(1).equals("gossip")
                 && step.arguments().contains(OwnKeys.NAME) != ownState) {

@@ -63,7 +63,7 @@ final class OwnKeys implements StatefulApplication {
 
         @Override
         public void readFrom(DataInputStream in) throws IOException {
-            keys.addAll(Ledger.keysIn(Bytes.wrap(in.readAllBytes()).utf8()));
+            keys.addAll(WriteLedger.keysIn(Bytes.wrap(in.readAllBytes()).utf8()));
         }
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.tests.sequences;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -132,7 +131,7 @@ final class Site {
     boolean isStandby(String shard) {
         return leader(shard)
                 .flatMap(machine -> machine.replica(shard))
-                .filter(Replica::standby)
+                .filter(SeenReplica::standby)
                 .isPresent();
     }
 
@@ -163,7 +162,7 @@ final class Site {
         return World.SHARD_NAMES.stream()
                 .flatMap(shard -> up()
                         .flatMap(machine -> machine.replica(shard).stream())
-                        .collect(Collectors.groupingBy(Replica::generation))
+                        .collect(Collectors.groupingBy(SeenReplica::generation))
                         .values()
                         .stream())
                 .anyMatch(group -> group.stream().noneMatch(replica -> replica.leads() || replica.isGossip())
@@ -176,8 +175,8 @@ final class Site {
     }
 
     private boolean readMetadata(Machine leader) {
-        Optional<JsonNode> nodes = leader.call("nodes.list", ClusterCalls.none());
-        Optional<JsonNode> shards = nodes.flatMap(answered -> leader.call("shards.list", ClusterCalls.none()));
+        Optional<JsonNode> nodes = leader.call("nodes.list", DescriptorJson.object());
+        Optional<JsonNode> shards = nodes.flatMap(answered -> leader.call("shards.list", DescriptorJson.object()));
         if (shards.isEmpty()) {
             return false;
         }

@@ -136,7 +136,7 @@ final class StandbyActions {
         site.refresh();
         return site.leader(shard.name)
                 .flatMap(leader -> leader.replica(shard.name))
-                .map(Replica::lsn)
+                .map(SeenReplica::lsn)
                 .orElse(-1L);
     }
 
@@ -194,10 +194,11 @@ final class StandbyActions {
         Site successor = world.secondary(shard);
         world.ledger.unfence(shard.name);
         Reply reply = world.run(successor, "standby promote %s --yes", shard);
+        // A promotion that has begun continues by itself, so the operator must not go back.
         if (!reply.ok()
                 && !(reply.mayHaveChanged()
-                        && world.run(successor, "standby promote %s --yes", shard)
-                                .ok())) {
+                        && Waiting.until(Waiting.LIMIT, () -> world.run(successor, "standby promote %s --yes", shard)
+                                .ok()))) {
             return false;
         }
         if (fencesAtOnce) {

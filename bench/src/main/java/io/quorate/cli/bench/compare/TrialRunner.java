@@ -69,6 +69,7 @@ final class TrialRunner {
                 OneShardCluster.start(
                         processes,
                         plan.nodeJvmArgs(),
+                        "",
                         new Consensus(trial.system().toString(), Map.of()),
                         trial.stateMachine() == ComparedState.ROCKSDB
                                 ? KvApplication.NAME

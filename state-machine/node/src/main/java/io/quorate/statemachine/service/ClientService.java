@@ -29,9 +29,4 @@ public final class ClientService implements BindableService {
     ServerCall.Listener<WireMessage> open(ServerCall<WireMessage, WireMessage> call) {
         return new ClientStream(call, served);
     }
-
-    /** Bytes of requests that shards work on now. */
-    public long bytesInWork() {
-        return served.bytesInWork();
-    }
 }
