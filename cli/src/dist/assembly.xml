@@ -52,6 +52,9 @@
         <include>config/monitoring/**</include>
         <include>config/topologies/**</include>
         <include>docs/**</include>
+        <include>examples/spring-boot/README.md</include>
+        <include>examples/spring-boot/pom.xml</include>
+        <include>examples/spring-boot/src/**</include>
         <include>examples/inventory/README.md</include>
         <include>examples/inventory/node.yaml</include>
         <include>examples/inventory/pom.xml</include>

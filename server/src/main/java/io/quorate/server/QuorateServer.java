@@ -31,7 +31,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,7 @@ public final class QuorateServer implements AutoCloseable {
     private final NodeId name;
     private final Duration drainTimeout;
     private final HealthCheck health;
+    private final MetricsPage samples;
     private final MetricRegistry metrics = new ExportedRegistry();
     private final ClusterApi api = new ClusterApi();
 
@@ -68,6 +71,7 @@ public final class QuorateServer implements AutoCloseable {
         this.name = settings.node.node();
         this.drainTimeout = settings.drainTimeout;
         this.health = new HealthCheck(name);
+        this.samples = new MetricsPage(metrics, health, settings.metricsLevel, Optional::empty);
     }
 
     /** Begins to configure a server around a node. The server starts and closes that node. */
@@ -162,6 +166,29 @@ public final class QuorateServer implements AutoCloseable {
      */
     public MetricRegistry metrics() {
         return metrics;
+    }
+
+    /** The current value of one series of a metric. */
+    public record Sample(Map<String, String> labels, double value) {
+        public Sample {
+            labels = Map.copyOf(labels);
+        }
+    }
+
+    /**
+     * Returns the {@code quorate_} metrics of {@code /metrics} by name, for another metrics library. It works without HTTP and asks no
+     * other node, so {@code quorate_findings} is left out.
+     */
+    public Map<String, List<Sample>> samples() {
+        Map<String, List<Sample>> all = new TreeMap<>();
+        samples.ownSamples().forEach(sample -> {
+            Map<String, String> labels = new TreeMap<>();
+            for (int i = 0; i < sample.labelNames.size(); i++) {
+                labels.put(sample.labelNames.get(i), sample.labelValues.get(i));
+            }
+            all.computeIfAbsent(sample.name, metric -> new ArrayList<>()).add(new Sample(labels, sample.value));
+        });
+        return all;
     }
 
     /** Returns whether {@code /ready} would succeed now. It works without HTTP, too. */

@@ -72,6 +72,14 @@ public final class MetricsPage {
         TextFormat.writeFormat(contentType, out, Collections.enumeration(collect()));
     }
 
+    /** Returns the samples whose names begin with {@code quorate_}. */
+    public List<MetricFamilySamples.Sample> ownSamples() {
+        return collect().stream()
+                .flatMap(family -> family.samples.stream())
+                .filter(sample -> sample.name.startsWith("quorate_"))
+                .toList();
+    }
+
     private List<MetricFamilySamples> collect() {
         List<MetricFamilySamples> all = new ArrayList<>(shards.collect());
         all.add(ShardCollector.engines(health.shards()));

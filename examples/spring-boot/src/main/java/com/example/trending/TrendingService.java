@@ -1,0 +1,47 @@
+package com.example.trending;
+
+import io.quorate.server.QuorateServer;
+import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.statemachine.node.QuorateNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.annotation.EnableScheduling;
+
+/** Wires a Quorate node into Spring, which closes it at shutdown. */
+@SpringBootApplication
+@EnableScheduling
+@EnableConfigurationProperties(TrendingService.Settings.class)
+public class TrendingService {
+
+    @ConfigurationProperties("quorate")
+    record Settings(String node, String address, String data, List<String> peers) {}
+
+    public static void main(String[] args) {
+        SpringApplication.run(TrendingService.class, args);
+    }
+
+    @Bean
+    QuorateServer quorate(Settings settings) throws IOException {
+        NodeBuilder node = QuorateNode.builder(settings.node(), settings.address(), Path.of(settings.data()));
+        node.application(Trending::new).bootstrap(settings.peers()).initialShard(Trending.SHARD.value(), Trending.NAME);
+        return QuorateServer.builder(node).failover().start();
+    }
+
+    @Bean
+    Decay decay(QuorateServer quorate) {
+        return new Decay(quorate.node());
+    }
+
+    @Bean
+    HealthIndicator quorateHealthIndicator(QuorateServer quorate) {
+        return () -> (quorate.isReady() ? Health.up() : Health.outOfService()).build();
+    }
+}
