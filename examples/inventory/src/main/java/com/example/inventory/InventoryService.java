@@ -2,21 +2,21 @@ package com.example.inventory;
 
 import com.codahale.metrics.Counter;
 import io.quorate.server.QuorateServer;
-import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
-import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
-import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.WriteConcern;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,11 +26,13 @@ import java.util.stream.Stream;
  *
  * @param address where other nodes and clients reach this node
  * @param http where it serves health checks, metrics and the topology page
- * @param cluster the addresses of all nodes, in the same order on each
+ * @param cluster the addresses of the initial nodes
  */
 public record InventoryService(String name, String address, String http, Path dataDirectory, List<String> cluster) {
     private static final ShardId SHARD = new ShardId("stock");
     private static final String COUNT = "count ";
+    /** The first request also waits for the cluster to form. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     public static void main(String[] args) throws IOException {
         if (args.length < 3) {
@@ -45,43 +47,30 @@ public record InventoryService(String name, String address, String http, Path da
     }
 
     void serve(Stream<String> requests, Consumer<String> replies) throws IOException {
-        String[] seeds = cluster.toArray(String[]::new);
-        NodeBuilder node = QuorateNode.builder(name, address, dataDirectory).application(Inventory::new);
+        NodeBuilder node = QuorateNode.builder(name, address, dataDirectory)
+                .application(Inventory::new)
+                .bootstrap(cluster)
+                .initialShard(SHARD.value(), Inventory.NAME);
         try (QuorateServer server =
-                        QuorateServer.builder(node).http(http).failover().start();
-                QuorateClient client = QuorateClient.of(seeds)) {
-            if (address.equals(seeds[0])) {
-                bootstrap(seeds);
-            }
+                QuorateServer.builder(node).http(http).failover().start()) {
+            ShardClient stock = server.node().client().shard(SHARD);
             Counter served = server.metrics().counter("inventory_requests_total");
             requests.forEachOrdered(request -> {
                 served.inc();
-                replies.accept(answer(client.shard(SHARD), request));
+                replies.accept(answer(stock, request));
             });
-        }
-    }
-
-    /** Both steps do nothing if they have been done before. */
-    private static void bootstrap(String[] seeds) {
-        try (ClusterAdmin admin = ClusterAdmin.of(seeds)) {
-            admin.init(seeds.length);
-            admin.typed().createShard(SHARD, Inventory.NAME, List.of(), seeds.length);
-        } catch (AdminException e) {
-            if (!e.error().equals("FOUNDED")) {
-                throw e;
-            }
-            // A node has an empty disk. It must keep running, so that 'quorate nodes replace' can fill it.
-            System.err.println(e.getMessage());
         }
     }
 
     private static String answer(ShardClient shard, String request) {
         if (!request.startsWith(COUNT)) {
-            return describe(shard.appendAndWait(Bytes.utf8(request)));
+            return describe(shard.appendAndWait(Bytes.utf8(request), WriteConcern.MAJORITY, TIMEOUT));
         }
         try {
             Bytes item = Bytes.utf8(request.substring(COUNT.length()).strip());
-            return shard.queryAndWait(item).value().utf8();
+            return shard.queryAndWait(item, ReadPreference.PRIMARY, TIMEOUT)
+                    .value()
+                    .utf8();
         } catch (ReadUnavailableException e) {
             return "unavailable: " + e.getMessage();
         }

@@ -93,19 +93,17 @@ class ReadmeCodeTest {
                     }
                 }
 
-                static QuorateNode start(String name, String address) throws Exception {
+                static QuorateNode start(String name, String address, List<String> peers) throws Exception {
                     Path dataDirectory = Path.of(name).toAbsolutePath();
                     START
                     return node;
                 }
 
                 static void threeNodes(String address1, String address2, String address3) throws Exception {
-                    try (QuorateNode e1 = start("e1", address1);
-                            QuorateNode e2 = start("e2", address2);
-                            QuorateNode e3 = start("e3", address3)) {
-                        for (int repeat = 0; repeat < 2; repeat++) {
-                            FORM
-                        }
+                    try (QuorateNode e1 = start("e1", address1, List.of(address1, address2, address3));
+                            QuorateNode e2 = start("e2", address2, List.of(address1, address2, address3));
+                            QuorateNode e3 = start("e3", address3, List.of(address1, address2, address3))) {
+                        e1.awaitFormed(Duration.ofMinutes(2));
                         System.out.println("three nodes count " + count(address1, address2, address3));
                     }
                 }
@@ -171,7 +169,7 @@ class ReadmeCodeTest {
         assertThat(embedding)
                 .as("a configured node, a server, keys and values, the state machine alone, the kit")
                 .hasSize(5);
-        assertThat(guide).as("starting a node, forming the cluster").hasSize(2);
+        assertThat(guide).as("starting a node").hasSize(1);
         Path host = Files.writeString(
                 directory.resolve("Tally.java"), blocks("README.md").get(0));
         Path program = Files.writeString(
@@ -182,8 +180,7 @@ class ReadmeCodeTest {
                                 .replace("KV\n", embedding.get(2))
                                 .replace("DOOR\n", embedding.get(3))
                                 .replace("KIT\n", withoutImports(embedding.get(4)))
-                                .replace("START\n", guide.get(0))
-                                .replace("FORM\n", guide.get(1)));
+                                .replace("START\n", guide.get(0)));
         compile(host, program);
         String[] addresses =
                 FreePorts.pick(7).stream().map(port -> "127.0.0.1:" + port).toArray(String[]::new);
