@@ -31,6 +31,9 @@ class ApiMarksTest {
     /** What stable types show although it is not stable, by the beginning of the finding, and why they may. */
     private static final Map<String, String> REASONS = Map.ofEntries(
             Map.entry(
+                    "io.quorate.tests.junit.QuorateCluster shows org.junit.jupiter.api.extension.",
+                    "it is an extension of JUnit"),
+            Map.entry(
                     "io.quorate.wal.merge.Dot shows io.quorate.wal.codec.",
                     "the engine's formats embed it; users only compare it and pass it on"),
             Map.entry(
