@@ -14,7 +14,7 @@ class TrendingTest {
     @RegisterExtension
     final QuorateCluster cluster = QuorateCluster.of(node -> node.application(Trending::new)
             .initialShard("pages", Trending.NAME)
-            .checkpointEvery(Duration.ofMillis(200), 1));
+            .checkpointEvery(Duration.ofMillis(200), 1 << 20));
 
     @Test
     void scoresSurviveAPartitionAndARestartOfAllNodes() {

@@ -155,11 +155,11 @@ public final class NodeBuilder {
 
     /** Checkpoints a changed shard after this time or this much log, whichever comes first; the defaults are 60 s and 512 MiB. */
     public NodeBuilder checkpointEvery(Duration interval, long logBytes) {
-        if (interval.compareTo(Duration.ofMillis(1)) < 0) {
-            throw new IllegalArgumentException("checkpoint interval " + interval + " is below 1 ms");
+        if (interval.compareTo(Duration.ofMillis(100)) < 0) {
+            throw new IllegalArgumentException("checkpoint interval " + interval + " is below 100 ms");
         }
-        if (logBytes < 1) {
-            throw new IllegalArgumentException("checkpoint log size " + logBytes + " is below 1 byte");
+        if (logBytes < 1 << 20) {
+            throw new IllegalArgumentException("checkpoint log size " + logBytes + " is below 1 MiB");
         }
         this.checkpointInterval = interval;
         this.checkpointBytes = logBytes;

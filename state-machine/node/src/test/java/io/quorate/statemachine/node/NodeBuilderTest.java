@@ -45,7 +45,7 @@ class NodeBuilderTest {
         builder.listen("127.0.0.1:7002")
                 .applications(catalog)
                 .raft(RatisSettings.manyShards())
-                .checkpointEvery(Duration.ofSeconds(5), 6)
+                .checkpointEvery(Duration.ofSeconds(5), 6 << 20)
                 .diskReserveBytes(7)
                 .tls(tls)
                 .shipping(shipping)
@@ -62,7 +62,7 @@ class NodeBuilderTest {
                         catalog,
                         RatisSettings.manyShards(),
                         Duration.ofSeconds(5),
-                        6,
+                        6 << 20,
                         7,
                         Optional.of(tls),
                         shipping,
@@ -77,7 +77,9 @@ class NodeBuilderTest {
         assertThatThrownBy(() -> builder.application(KvApplication::new)).hasMessageContaining("two applications");
         assertThatThrownBy(() -> builder.applications(ApplicationCatalog.of(List.of())))
                 .hasMessageContaining("'kv'");
-        assertThatThrownBy(() -> builder.checkpointEvery(Duration.ZERO, 1)).hasMessageContaining("below 1 ms");
+        assertThatThrownBy(() -> builder.checkpointEvery(Duration.ZERO, 1)).hasMessageContaining("below 100 ms");
+        assertThatThrownBy(() -> builder.checkpointEvery(Duration.ofSeconds(1), 6))
+                .hasMessageContaining("below 1 MiB");
         assertThatThrownBy(() -> builder.diskReserveBytes(-1)).hasMessageContaining("negative");
     }
 }
