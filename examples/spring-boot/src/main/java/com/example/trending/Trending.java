@@ -48,8 +48,8 @@ public final class Trending implements StatefulApplication {
     }
 
     @Override
-    public OwnState open(ShardId shard, Path directory) throws Exception {
-        return new Scores().load(directory);
+    public OwnState open(ShardId shard, Path directory) {
+        return new Scores();
     }
 
     private static final class Scores implements MemoryState {
