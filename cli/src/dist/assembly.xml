@@ -52,13 +52,10 @@
         <include>config/monitoring/**</include>
         <include>config/topologies/**</include>
         <include>docs/**</include>
-        <include>examples/spring-boot/README.md</include>
-        <include>examples/spring-boot/pom.xml</include>
-        <include>examples/spring-boot/src/**</include>
-        <include>examples/inventory/README.md</include>
-        <include>examples/inventory/node.yaml</include>
-        <include>examples/inventory/pom.xml</include>
-        <include>examples/inventory/src/**</include>
+        <include>examples/*/README.md</include>
+        <include>examples/*/node.yaml</include>
+        <include>examples/*/pom.xml</include>
+        <include>examples/*/src/**</include>
       </includes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
