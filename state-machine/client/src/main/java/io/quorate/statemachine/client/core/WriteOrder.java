@@ -8,7 +8,7 @@ import io.quorate.wal.log.EntryKind;
  * What an ordered writer remembers so that the log only ever holds a prefix of its appends.
  *
  * <p>A leader that refuses an append of a message refuses the rest of that message too, with one exception: it skips an append
- * that is too large. So the writer has one message outstanding at a time, ends a message at an append that may be too large, and
+ * that is too large or whose fence fails. So the writer has one message outstanding, ends it at an append that may be skipped, and
  * sends nothing after an append that has failed. For a writer that is not ordered, no rule applies.
  */
 final class WriteOrder {
@@ -31,7 +31,7 @@ final class WriteOrder {
 
     /** Whether nothing may follow this append in its message. */
     boolean endsMessage(Append append) {
-        return strict && append.length() > acceptedBytes;
+        return strict && (append.length() > acceptedBytes || append.isFenced());
     }
 
     /** The current leader committed this append. */
