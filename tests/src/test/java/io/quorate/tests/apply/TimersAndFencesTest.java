@@ -221,6 +221,13 @@ class TimersAndFencesTest {
     }
 
     @Test
+    void theExpiryOfTheLongestKeyFitsIntoATimer() {
+        Replica replica = kv();
+        replica.commit(KvCommand.put(Bytes.wrap(new byte[0xffff]), Bytes.wrap(new byte[300 << 10]), TTL));
+        assertThat(replica.dueAt(999)).hasSize(1);
+    }
+
+    @Test
     void aRefusalUndoesItsTimersButARefusedTimerDoesNotFireAgain() {
         Replica replica = new Replica(new Rescheduling(), VersionSupport.EMBEDDING, false);
         replica.commit(user(KEY));
