@@ -15,6 +15,7 @@ import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.shard.own.OwnStores;
@@ -46,12 +47,16 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriterId;
 import io.quorate.wal.recovery.LogSalvage;
 import io.quorate.wal.ship.Compression;
+import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -109,6 +114,9 @@ class OwnStateStoreTest {
                 @Override
                 public ApplyResult apply(LogEntry entry, ApplyContext context) throws IOException {
                     Files.write(file, entry.payload().toArray(), StandardOpenOption.APPEND);
+                    if (entry.payload().utf8().equals("+")) {
+                        context.timers().schedule(Bytes.utf8("id"), 1, Bytes.utf8("t"));
+                    }
                     duringApply.run();
                     if (entry.payload().utf8().equals("!")) {
                         throw new IOException("poison");
@@ -316,6 +324,47 @@ class OwnStateStoreTest {
         assertThat(opened.resolve("deep/empty")).isEmptyFile();
         assertThat(opened.resolve("deep/sum.md5")).hasContent("x".repeat(100));
         assertThat(second.store.view(Keyspace.USER).get(FileRows.key(4, 0))).isEmpty();
+    }
+
+    @Test
+    void aSenderThatIsStoppedDuringItsSaveClosesNoFileOfTheApplication() throws IOException {
+        Run run = fresh().apply("a");
+        Thread sender = Thread.currentThread();
+        try (FileChannel file = FileChannel.open(opened.resolve("text"))) {
+            duringSave = (live, saved) -> {
+                sender.interrupt();
+                file.size();
+            };
+            try {
+                OwnStateStore.toCopy(run.store).close();
+            } finally {
+                assertThat(Thread.interrupted()).isTrue();
+            }
+            assertThat(file.isOpen()).isTrue();
+        }
+    }
+
+    @Test
+    void aTimerFiresOnceAfterARestartAndOnAPromotedCopy() {
+        Run run = fresh();
+        next(
+                run.machine,
+                List.of(LogRecord.sessionless(
+                        EntryKind.VERSIONS, new LogVersions(VersionSupport.EMBEDDING, 1).encode())));
+        run.apply("+");
+        Run standby = new Run(Optional.empty(), true);
+        next(standby.machine, parts(run.store));
+        next(
+                standby.machine,
+                List.of(LogRecord.sessionless(EntryKind.PROMOTE, FollowedLog.promotion(new UUID(5, 6), false))));
+        for (Run later : List.of(new Run(run.save(), false), standby)) {
+            assertThat(later.machine.timers().pending()).isOne();
+            List<LogRecord> due = StoredTimers.due(later.store.view(Keyspace.SYSTEM), 1, SliceLimits.DEFAULT);
+            next(later.machine, due);
+            next(later.machine, due);
+            assertThat(later.read()).startsWith("+t@");
+            assertThat(later.machine.timers().pending()).isZero();
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.own;
 
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.SharedUse;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.own.OwnState;
@@ -35,6 +36,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
@@ -215,7 +218,7 @@ public final class OwnStateStore implements StateStore, ExternalState {
 
     private StateSnapshot withFiles() {
         Path tree = scratch("copy-");
-        StateSnapshot snapshot = save(tree, tree);
+        StateSnapshot snapshot = saveUninterrupted(tree);
         Runnable release = () -> {
             snapshot.close();
             delete(tree);
@@ -228,6 +231,18 @@ public final class OwnStateStore implements StateStore, ExternalState {
         } catch (IOException | RuntimeException e) {
             release.run();
             throw failed("save", e);
+        }
+    }
+
+    /** A sender is stopped by an interrupt while its replica continues. That would close any file channel that the application is using. */
+    private StateSnapshot saveUninterrupted(Path tree) {
+        try {
+            return CompletableFuture.supplyAsync(
+                            () -> save(tree, tree), task -> DaemonThreads.unstarted("save-" + shard, task)
+                                    .start())
+                    .join();
+        } catch (CompletionException e) {
+            throw new StateStoreException(e.getCause().getMessage(), e.getCause());
         }
     }
 
