@@ -204,7 +204,8 @@ public final class KvCommand extends CommandGroup {
                 names = "--ttl",
                 paramLabel = "DURATION",
                 converter = Converters.PositiveSpan.class,
-                description = "Deletes the key after this time, unless it is written again. Not for gossip shards.")
+                description =
+                        "Deletes the key after this time, unless it is written again. Not for gossip shards. Default: the key stays.")
         private Duration ttl;
 
         @Override
