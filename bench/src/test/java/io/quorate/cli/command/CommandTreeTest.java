@@ -6,9 +6,11 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +26,18 @@ class CommandTreeTest {
 
     static Stream<CommandLine> everyCommand() {
         return everyCommandBelow(Main.commandLine());
+    }
+
+    @Test
+    void theNextStepsOfFindingsNameCommandsThatExist() {
+        Pattern command = Pattern.compile("'(quorate( [a-z][a-z-]*)+)");
+        assertThat(Stream.of(ClusterFinding.Code.values())
+                        .flatMap(code -> command.matcher(code.nextStep).results())
+                        .map(found -> found.group(1).replaceFirst(" meta$", "")))
+                .isNotEmpty()
+                .isSubsetOf(everyCommand()
+                        .map(line -> line.getCommandSpec().qualifiedName())
+                        .toList());
     }
 
     private static Stream<CommandLine> everyCommandBelow(CommandLine line) {

@@ -31,7 +31,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         SHARD_DOWN(
                 Severity.CRITICAL, "Start or repair its nodes; if a majority is lost, see 'quorate recover --help'."),
         PRIMARY_FENCED(Severity.CRITICAL, "Run 'quorate standby arbiter status'."),
-        NODE_DOWN(Severity.WARNING, "Start the node, or replace it with 'quorate peers replace'."),
+        NODE_DOWN(Severity.WARNING, "Start the node, or replace it with 'quorate nodes replace'."),
         NODE_NOT_SERVING(Severity.WARNING, "Restart the node on its own data directory, or replace it."),
         NODE_MOVED(Severity.WARNING, "If it lasts, list the new address in 'seeds', and upgrade older nodes."),
         ACCESS_FILE_REJECTED(Severity.WARNING, "Correct the file; the node's log names each mistake."),
