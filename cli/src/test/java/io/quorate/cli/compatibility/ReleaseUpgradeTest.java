@@ -173,6 +173,9 @@ class ReleaseUpgradeTest {
     }
 
     private void lead(String node) throws Exception {
+        // A released leader that has missed an acknowledgement cannot hand an idle shard over until it has another
+        // entry.
+        run(release, "shards create before-" + node + " --replicas 1");
         for (String shard : ledShards) {
             eventually().untilAsserted(() -> run(current, "leader transfer " + shard + " " + node));
         }

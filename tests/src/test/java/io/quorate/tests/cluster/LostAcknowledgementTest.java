@@ -11,6 +11,7 @@ import io.quorate.wal.log.WriteConcern;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -82,5 +83,41 @@ class LostAcknowledgementTest {
                     .isInstanceOf(Committed.class);
             assertThat(toLose).hasValue(0);
         }
+    }
+
+    @Test
+    void anIdleShardIsHandedToAFollowerWhoseLastAcknowledgementWasLost() {
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
+            cluster.intercept("n3", new Breaker());
+            ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
+            handOver(cluster, shard, "n1");
+            LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
+
+            toLose.set(Integer.MAX_VALUE);
+            Committed last = (Committed) StripedCluster.patiently("the leader takes appends")
+                    .until(
+                            () -> cluster.leader(shard)
+                                    .append(record, WriteConcern.MAJORITY, PATIENCE)
+                                    .join(),
+                            Committed.class::isInstance);
+            StripedCluster.patiently("n3 applies the entry")
+                    .until(() -> cluster.shard("n3", shard).status().applied().equals(last.lsn()));
+            toLose.set(0);
+
+            handOver(cluster, shard, "n3");
+        }
+    }
+
+    private static void handOver(InProcessCluster cluster, ShardDescriptor shard, String node) {
+        StripedCluster.patiently(node + " leads")
+                .ignoreException(CompletionException.class)
+                .untilAsserted(() -> {
+                    cluster.leader(shard)
+                            .membership()
+                            .transferLeadership(cluster.peer(node).id(), PATIENCE)
+                            .join();
+                    assertThat(cluster.leaderNow(shard)).contains(node);
+                });
     }
 }

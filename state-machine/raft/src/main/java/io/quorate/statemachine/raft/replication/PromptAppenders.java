@@ -151,6 +151,7 @@ public final class PromptAppenders implements RpcType {
         @Override
         public void notifyLogAppender() {
             matchWhatANewcomerHasCommitted();
+            matchAFullyCommittedLog();
             progress(); // notes when a reply came
             if (shouldSendAppendEntries() && !holdsEntries() && !sendsOnlyHeartbeats()) {
                 super.notifyLogAppender();
@@ -162,6 +163,21 @@ public final class PromptAppenders implements RpcType {
             FollowerInfo follower = getFollower();
             if (getLeaderState().isFollowerBootstrapping(follower)) {
                 follower.updateMatchIndex(Math.min(follower.getCommitIndex(), follower.getNextIndex() - 1));
+            }
+        }
+
+        /**
+         * A follower refuses an entry that it has committed, so a lost acknowledgement of the last entry cannot be repeated. Without the
+         * match, an idle shard could not be handed to that follower.
+         */
+        private void matchAFullyCommittedLog() {
+            FollowerInfo follower = getFollower();
+            long committed = follower.getCommitIndex();
+            if (committed > follower.getMatchIndex()
+                    && committed == follower.getNextIndex() - 1
+                    && committed == getRaftLog().getLastCommittedIndex()
+                    && !hasPendingDataRequests()) {
+                follower.updateMatchIndex(committed);
             }
         }
 
