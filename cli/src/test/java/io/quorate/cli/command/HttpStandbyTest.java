@@ -46,7 +46,7 @@ class HttpStandbyTest {
             "shard=\"\\D+\"",
             "slot=\"standby\"",
             "(peer|follower)=\"n1\\.\\p{XDigit}+\"", // with its incarnation
-            "(reason|cause|kind|engine|service|method|area|pool|gc|state)=\"(G1)?\\D+\"",
+            "(reason|cause|kind|engine|service|method|area|pool|gc|state|code|severity)=\"(G1)?\\D+\"",
             "(le|quantile)=\"(\\+Inf|\\d+\\.[\\dE-]+)\""));
 
     @TempDir
