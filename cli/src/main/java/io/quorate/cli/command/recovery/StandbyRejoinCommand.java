@@ -97,7 +97,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
         Confirmation.of(output()).require(confirmed, "shard " + shard() + " is made anew as a standby");
         boolean inLog = logReaches(new Lsn(fork + 1));
         long saved = inLog ? save(new Lsn(fork + 1), last) : saveState(leader.address(), last);
-        requireUnchanged(last);
+        requireUnchanged(leader);
         String what = inLog ? Amount.entries(saved) : "its whole state, " + Amount.of(saved, "line", "lines") + ",";
         output().progress(what + " saved to " + file);
         List<NodeId> nodes = new ArrayList<>();
@@ -146,9 +146,13 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
     }
 
     /** The shard may have been promoted while the operator was asked, or while its entries were saved. */
-    private void requireUnchanged(long last) {
+    private void requireUnchanged(ReplicaStatus before) {
         ReplicaStatus now = ask(admin -> admin.leader(shard()));
-        if (!now.isStandby() || now.appliedLsn() > last) {
+        // A fenced shard still logs control entries, but only a new timeline can bring it a write.
+        boolean stayedFenced = now.fork().isPresent()
+                && now.history().isPresent()
+                && now.history().equals(before.history());
+        if (!now.isStandby() || now.appliedLsn() > before.appliedLsn() && !stayedFenced) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
                     "shard " + shard() + " took entries while " + file + " was written; nothing was changed");
