@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.tests.cluster.SqliteRows;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Role;
@@ -121,10 +122,15 @@ class SqliteCrashTest {
                 assertThat(rows.size() - distinct.size())
                         .as("duplicates of %s at %s", shard, address)
                         .isZero();
-                assertThat(acknowledged.get(shard).stream().filter(row -> !distinct.contains(row)))
+                assertThat(acknowledged.get(shard).stream().filter(row -> !distinct.contains(asSent(row))))
                         .as("lost rows of %s at %s", shard, address)
                         .isEmpty();
             }
         }
+    }
+
+    /** {@link LogClient} wraps each text in a command, which the table stores whole. */
+    private static String asSent(String text) {
+        return LogCommand.append(Bytes.utf8(text)).encode().utf8();
     }
 }
