@@ -110,7 +110,7 @@ public final class TypedAdmin {
     }
 
     /**
-     * Removes a node from the cluster, for good: this life of its disk never comes back. A removed node is not asked for anything any
+     * Removes a node from the cluster permanently: this incarnation cannot rejoin. A removed node is not asked for anything any
      * more, and where it had its part in the removal of a shard, that counts as done.
      *
      * @throws AdminException {@code UNKNOWN_NODE}; {@code STILL_MEMBER}, also by the word of a shard's leader; {@code ALIVE} if it
@@ -219,7 +219,7 @@ public final class TypedAdmin {
     }
 
     /**
-     * The same where members are lost for good. If one of them applied the entry and acknowledged that, it is lost all the same.
+     * Does the same if members are permanently lost. If one of them applied the entry and acknowledged that, it is lost all the same.
      *
      * @param givenUp those of these nodes that do not answer need not agree, if the others are a majority of the voters; they are
      *     taken out of the shard

@@ -71,7 +71,7 @@ public final class VersionRaise {
                             + "; restart it with a build that has " + level);
         } catch (AdminException silent) {
             return Optional.of("node " + record.node() + " does not say what it has (" + silent.getMessage()
-                    + "); if it is gone for good, remove it with 'quorate nodes remove " + record.node() + "'");
+                    + "); if it will not return, remove it with 'quorate nodes remove " + record.node() + "'");
         }
     }
 }

@@ -441,7 +441,7 @@ public final class ClusterCalls implements AutoCloseable {
                 shard.shard(), shard.peers().stream().map(Peer::address).toList());
     }
 
-    /** As {@link #locateLeader}, of whoever can be asked; waits until there is one. */
+    /** Repeats {@link #locateLeader} on the reachable nodes until it finds a leader. */
     public ReplicaStatus awaitLeader(ShardId shard, long deadline) {
         return eventually(deadline, "leader of shard " + shard, () -> locateLeader(shard, List.of()));
     }
