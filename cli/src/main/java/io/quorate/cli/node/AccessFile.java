@@ -8,13 +8,16 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.access.ShardRoles;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.raft.TlsManagers;
 import io.quorate.statemachine.tls.TlsFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -95,17 +98,42 @@ final class AccessFile {
         for (AccessRole role : AccessRole.values()) {
             section.list(role.toString(), name -> builder.certificate(name, role));
         }
+        section.section("shards").ifPresent(holders -> {
+            for (String name : holders.names()) {
+                ShardRoles roles = shardRoles(holders, name);
+                holders.checked(name, holders.lineOf(name), () -> builder.certificateOnShards(name, roles));
+            }
+        });
         section.refuseTheRest();
+    }
+
+    /** Reads a section such as <code>{orders: writer, 'shop-*': reader}</code>. */
+    private static ShardRoles shardRoles(ConfigSection parent, String key) {
+        Map<String, AccessRole> roles = new HashMap<>();
+        parent.section(key).ifPresent(section -> {
+            if (section.names().isEmpty()) {
+                parent.problem(
+                        parent.lineOf(key), "'" + key + "' lists no shard; write {orders: writer, 'shop-*': reader}");
+            }
+            for (String pattern : section.names()) {
+                section.optional(pattern, role -> new ShardRoles(Map.of(pattern, AccessRole.parse(role))))
+                        .ifPresent(one -> roles.putAll(one.byPattern()));
+            }
+        });
+        return new ShardRoles(roles);
     }
 
     private static void addToken(ConfigSection section, AccessPolicy.Builder builder) {
         Optional<String> name = section.required("name", "what the audit log calls the token's holder", text -> text);
-        Optional<AccessRole> role = section.required("role", "reader, writer or operator", AccessRole::parse);
+        ShardRoles shards = shardRoles(section, "shards");
+        Optional<AccessRole> role = section.names().contains("shards")
+                ? section.optional("role", AccessRole::parse)
+                : section.required("role", "reader, writer or operator", AccessRole::parse);
         Optional<String> hash = section.required("sha256", "the hash that 'quorate certs token' prints", text -> text);
         section.refuseTheRest();
-        if (name.isPresent() && role.isPresent() && hash.isPresent()) {
+        if (name.isPresent() && hash.isPresent()) {
             try {
-                builder.token(name.get(), role.get(), hash.get());
+                builder.token(name.get(), role, shards, hash.get());
             } catch (IllegalArgumentException e) {
                 section.problem(section.lineOf("name"), e.getMessage());
             }

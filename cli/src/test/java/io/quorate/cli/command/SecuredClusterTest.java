@@ -213,7 +213,7 @@ class SecuredClusterTest {
         assertThat(directory.resolve("output")).hasContent("striped");
         assertThat(run("reader", 1, "kv get restored early")).isEqualTo("1");
         assertThat(AUDITED)
-                .anyMatch(line -> line.matches(".* objects.change .* by token operator"))
+                .anyMatch(line -> line.matches(".* objects.change .* by token operator from 127.0.0.1"))
                 .noneMatch(line -> line.contains(AccessToken.PREFIX));
     }
 

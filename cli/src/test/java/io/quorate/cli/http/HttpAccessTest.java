@@ -256,9 +256,10 @@ class HttpAccessTest {
                         .get("shards/orders/keys/secret")
                         .expect(403, "FOREIGN_ORIGIN");
                 assertThat(AUDITED.list.stream().map(ILoggingEvent::getFormattedMessage))
-                        .contains("[n1] PATCH /api/v1/planner {\"maxFailed\": 2} by token bob")
-                        .anyMatch(line -> line.matches(".*refused: PUT /api/v1/shards/orders/keys.*token bob.*"))
-                        .anyMatch(line -> line.matches(".*refused: .*other.invalid.* by CN=ann"))
+                        .contains("[n1] PATCH /api/v1/planner {\"maxFailed\": 2} by token bob from 127.0.0.1")
+                        .anyMatch(line ->
+                                line.matches(".*refused: PUT /api/v1/shards/orders/keys.*token bob.*, from 127.0.0.1"))
+                        .anyMatch(line -> line.matches(".*refused: .*other.invalid.* by CN=ann from 127.0.0.1"))
                         .noneMatch(line -> line.contains("secret") || line.contains(TOKEN.secret()));
             });
         } finally {

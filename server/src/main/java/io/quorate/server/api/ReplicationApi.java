@@ -1,6 +1,7 @@
 package io.quorate.server.api;
 
 import io.quorate.failover.ArbiterAdmin;
+import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.detector.Health;
 import io.quorate.server.api.ApiViews.CallerView;
 import io.quorate.server.api.ApiViews.HealthView;
@@ -15,6 +16,7 @@ import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
+import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
@@ -57,6 +59,7 @@ final class ReplicationApi {
     static HttpReply transfer(ClusterGateway cluster, HttpCall call) {
         Transfer request = ApiJson.read(call, Transfer.class);
         ShardId shard = ApiInput.required("shard", request.shard(), ShardId::new);
+        call.require(AccessRole.OPERATOR, shard);
         NodeId target = request.node() == null
                 ? successor(cluster.freshTopology(), shard)
                 : ApiInput.required("node", request.node(), NodeId::new);
@@ -85,6 +88,7 @@ final class ReplicationApi {
         AdminReplies.Switchover report = cluster.change(call, admin -> {
             ReplicaStatus leader = admin.typed().leader(shard);
             if (leader.guarded() && leader.isStandby()) {
+                call.require(ArbiterProtocol.TAKE_OVER.role());
                 ArbiterAdmin.of(admin).promote(shard); // fences the primary first
             }
             return admin.typed().promoteStandby(shard);
@@ -107,6 +111,7 @@ final class ReplicationApi {
     private static ShardId confirmed(HttpCall call, String consequence) {
         Switchover request = ApiJson.read(call, Switchover.class);
         ShardId shard = ApiInput.required("shard", request.shard(), ShardId::new);
+        call.require(AccessRole.OPERATOR, shard);
         ApiInput.requireConfirmed(request.confirm(), consequence);
         return shard;
     }

@@ -101,7 +101,7 @@ final class Dispatcher {
     private HttpReply serve(Request request, HttpCall call) throws IOException {
         Lane lane = call.route().lane();
         guard.check(call);
-        boolean confirms = lane == Lane.ADMIN && !call.caller().has(AccessRole.OPERATOR);
+        boolean confirms = lane == Lane.ADMIN && !call.caller().hasOnAnyShard(AccessRole.OPERATOR);
         LaneLimiter limiter = limiters.get(confirms ? Lane.CONFIRMATIONS : lane);
         if (limiter != null) {
             limiter.enter(call.caller().authenticated() ? call.caller().name() : Request.getRemoteAddr(request));

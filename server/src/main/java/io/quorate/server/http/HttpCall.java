@@ -2,6 +2,7 @@ package io.quorate.server.http;
 
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
@@ -27,6 +29,7 @@ public final class HttpCall {
     private final HttpRoute route;
     private final RequestGuard guard;
     private final Caller caller;
+    private final Supplier<Caller> currentCaller;
     /** The variables of the path and the query's parameters, still percent-encoded. */
     private final Map<String, String> parameters;
 
@@ -43,7 +46,11 @@ public final class HttpCall {
                         .getSslSessionData())
                 .map(EndPoint.SslSessionData::peerCertificates)
                 .flatMap(chain -> Arrays.stream(chain).findFirst());
-        this.caller = guard.access().identify(certificate, header("Authorization"));
+        Optional<String> authorization = header("Authorization");
+        String address = Objects.requireNonNullElse(Request.getRemoteAddr(request), "an unknown address");
+        this.currentCaller =
+                () -> guard.access().identify(certificate, authorization).from(address);
+        this.caller = currentCaller.get();
     }
 
     HttpRoute route() {
@@ -62,6 +69,16 @@ public final class HttpCall {
     /** Demands a higher role than the route's. */
     public void require(AccessRole role) {
         guard.require(this, role);
+    }
+
+    /** Demands a role on a shard that the body names. */
+    public void require(AccessRole role, ShardId shard) {
+        guard.require(this, caller, role, shard);
+    }
+
+    /** Demands a role under the policy that is in force now, so that a revocation ends a stream. Any thread may call this. */
+    public void reauthorize(AccessRole role) {
+        guard.require(this, currentCaller.get(), role);
     }
 
     /** Returns why the caller may not administer the cluster, if that is so. */

@@ -6,6 +6,8 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.PermissionDeniedException;
+import io.quorate.statemachine.access.ShardRoles;
+import io.quorate.topology.ShardId;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Optional;
@@ -42,16 +44,44 @@ final class RequestGuard {
             checkHostAndOrigin(call);
             checkExposure(call);
         }
-        call.route().role().ifPresent(role -> require(call, role));
+        call.route().role().filter(role -> !admitsForNow(call, role)).ifPresent(role -> require(call, role));
+    }
+
+    private static boolean admitsForNow(HttpCall call, AccessRole role) {
+        return call.caller().has(role)
+                || RouteScope.of(call.route()) == RouteScope.BODY
+                        && call.caller().hasOnAnyShard(role);
     }
 
     void require(HttpCall call, AccessRole role) {
-        if (!call.caller().has(role)) {
-            String message = access().deny(call.caller(), role, call.describe());
-            throw call.caller().authenticated()
-                    ? new HttpProblem(403, PermissionDeniedException.ERROR, message)
-                    : new HttpProblem(401, "UNAUTHENTICATED", message);
+        require(call, call.caller(), role);
+    }
+
+    /** Demands a role on the shard in the path if that is the route's scope, and otherwise on the whole cluster. */
+    void require(HttpCall call, Caller caller, AccessRole role) {
+        if (caller.has(role)) {
+            return;
         }
+        if (caller.shards().equals(ShardRoles.NONE) || RouteScope.of(call.route()) != RouteScope.PATH) {
+            throw denial(caller, access().deny(caller, role, call.describe()));
+        }
+        require(
+                call,
+                caller,
+                role,
+                HttpProblem.validated(() -> new ShardId(call.text("shard").orElseThrow())));
+    }
+
+    void require(HttpCall call, Caller caller, AccessRole role, ShardId shard) {
+        if (!caller.has(role, shard)) {
+            throw denial(caller, access().deny(caller, role, shard, call.describe()));
+        }
+    }
+
+    private static HttpProblem denial(Caller caller, String message) {
+        return caller.authenticated()
+                ? new HttpProblem(403, PermissionDeniedException.ERROR, message)
+                : new HttpProblem(401, "UNAUTHENTICATED", message);
     }
 
     Optional<String> whyNotOperator(Caller caller) {

@@ -2,6 +2,7 @@ package io.quorate.server.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.service.ShipService;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.statemachine.ship.ShipSeal;
@@ -69,7 +70,7 @@ public final class WalEndpoint {
             return text(503, MOST_AT_ONCE + " requests are being answered; try again");
         }
         try {
-            HttpReply answer = takeOne(headers, call.read(MOST_BYTES + 1, BODY_TIMEOUT));
+            HttpReply answer = takeOne(call, headers, call.read(MOST_BYTES + 1, BODY_TIMEOUT));
             return answer.with(
                     ShipSeal.SIGNATURE,
                     seal.get()
@@ -80,7 +81,7 @@ public final class WalEndpoint {
         }
     }
 
-    private HttpReply takeOne(UnaryOperator<String> headers, byte[] body) {
+    private HttpReply takeOne(HttpCall call, UnaryOperator<String> headers, byte[] body) {
         if (body.length > MOST_BYTES) {
             return text(413, "more than " + MOST_BYTES + " bytes");
         }
@@ -93,6 +94,7 @@ public final class WalEndpoint {
         } catch (CorruptFormatException e) {
             return text(400, "malformed: " + e.getMessage());
         }
+        call.require(AccessRole.OPERATOR, request.shard());
         Optional<ShipService> standbys = service.get();
         return standbys.isEmpty()
                 ? text(503, "the node serves no shards")

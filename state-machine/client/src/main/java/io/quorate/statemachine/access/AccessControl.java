@@ -1,6 +1,7 @@
 package io.quorate.statemachine.access;
 
 import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -97,20 +98,63 @@ public final class AccessControl {
 
     /** Writes to the audit log that a caller lacks a role, and returns the message for the caller. */
     public String deny(Caller caller, AccessRole needed, String action) {
+        return refuse(
+                caller,
+                needed,
+                action,
+                describe(caller.role()) + (caller.shards().equals(ShardRoles.NONE) ? "" : " on the whole cluster"));
+    }
+
+    /** Writes to the audit log that a caller lacks a role on a shard, and returns the message for the caller. */
+    public String deny(Caller caller, AccessRole needed, ShardId shard, String action) {
+        return caller.shards().equals(ShardRoles.NONE)
+                ? deny(caller, needed, action)
+                : refuse(
+                        caller,
+                        needed,
+                        action,
+                        describe(caller.shards().on(shard).or(caller::role)) + " on shard " + shard);
+    }
+
+    private String refuse(Caller caller, AccessRole needed, String action, String held) {
         String reason = AuditLog.printable(action, AuditLog.MAX_NAME_CHARS) + " needs the role " + needed + ", but "
-                + AuditLog.printable(caller.name(), AuditLog.MAX_NAME_CHARS) + " has "
-                + caller.role().map(role -> "the role " + role).orElse("no role");
-        audit.refusal(caller.name(), reason);
+                + nameOf(caller) + " has " + held;
+        audit.refusal(
+                limitedAs(caller),
+                reason + caller.address().map(address -> ", from " + address).orElse(""));
         return "permission denied: " + reason;
     }
 
     /** Writes an administrative action to the audit log. The text is escaped and truncated. */
     public void audit(Caller caller, String action) {
-        audit.action(caller.name(), action);
+        audit.action(caller.name(), action, origin(caller));
     }
 
     /** Writes a refusal for another reason than a role, such as a foreign origin. Refusals are rate-limited in the log. */
     public void auditRefusal(Caller caller, String reason) {
-        audit.refusal(caller.name(), AuditLog.printable(reason, 2 * AuditLog.MAX_NAME_CHARS) + " by " + caller.name());
+        audit.refusal(
+                limitedAs(caller),
+                AuditLog.printable(reason, 2 * AuditLog.MAX_NAME_CHARS) + " by " + nameAndAddress(caller));
+    }
+
+    private static String describe(Optional<AccessRole> role) {
+        return role.map(own -> "the role " + own).orElse("no role");
+    }
+
+    private static String nameOf(Caller caller) {
+        return AuditLog.printable(caller.name(), AuditLog.MAX_NAME_CHARS);
+    }
+
+    private static String nameAndAddress(Caller caller) {
+        return nameOf(caller) + origin(caller);
+    }
+
+    private static String origin(Caller caller) {
+        return caller.address().map(address -> " from " + address).orElse("");
+    }
+
+    /** Strangers share a name, so each of their addresses has its own share of the log. */
+    private static String limitedAs(Caller caller) {
+        return caller.authenticated() ? caller.name() : nameAndAddress(caller);
     }
 }

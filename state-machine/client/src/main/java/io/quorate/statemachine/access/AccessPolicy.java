@@ -1,7 +1,6 @@
 package io.quorate.statemachine.access;
 
 import java.security.MessageDigest;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,7 +17,25 @@ import javax.security.auth.x500.X500Principal;
 public final class AccessPolicy {
     private static final String ANY = "*";
 
-    private final Map<String, AccessRole> certificates;
+    private record Grant(Optional<AccessRole> role, ShardRoles shards) {
+        static final Grant NONE = new Grant(Optional.empty(), ShardRoles.NONE);
+
+        /** A lower role on a shard would look like a restriction without being one. */
+        Grant {
+            shards.byPattern().forEach((pattern, own) -> {
+                if (role.isPresent() && !own.includes(role.get())) {
+                    throw new IllegalArgumentException("the role " + own + " on '" + pattern
+                            + "' cannot restrict the role " + role.get() + " on the whole cluster; remove one of them");
+                }
+            });
+        }
+
+        Caller heldBy(String name) {
+            return new Caller(name, true, role, shards, Optional.empty());
+        }
+    }
+
+    private final Map<String, Grant> certificates;
     /** The callers by the hashes of their tokens, in hexadecimal. */
     private final Map<String, Caller> tokens;
 
@@ -33,7 +50,11 @@ public final class AccessPolicy {
 
     /** Identifies the subject of a certificate that TLS has verified. It has a role only if it has exactly one common name. */
     public Caller ofCertificate(X500Principal subject) {
-        return new Caller(subject.getName(), true, commonName(subject).flatMap(this::roleOf));
+        return commonName(subject)
+                .flatMap(name -> NamePatterns.best(certificates.keySet(), name))
+                .map(certificates::get)
+                .orElse(Grant.NONE)
+                .heldBy(subject.getName());
     }
 
     /** Identifies the holder of a token. The time that this takes does not depend on how much of the token is right. */
@@ -46,13 +67,6 @@ public final class AccessPolicy {
             }
         }
         return found;
-    }
-
-    private Optional<AccessRole> roleOf(String name) {
-        return Optional.ofNullable(certificates.get(name)).or(() -> certificates.keySet().stream()
-                .filter(pattern -> pattern.endsWith(ANY) && name.regionMatches(0, pattern, 0, pattern.length() - 1))
-                .max(Comparator.comparingInt(String::length))
-                .map(certificates::get));
     }
 
     private static Optional<String> commonName(X500Principal subject) {
@@ -88,7 +102,7 @@ public final class AccessPolicy {
 
     /** Collects the entries of a policy. Its methods throw {@link IllegalArgumentException} for invalid or repeated entries. */
     public static final class Builder {
-        private final Map<String, AccessRole> certificates = new HashMap<>();
+        private final Map<String, Grant> certificates = new HashMap<>();
         private final Map<String, Caller> tokens = new HashMap<>();
 
         private Builder() {}
@@ -98,6 +112,28 @@ public final class AccessPolicy {
          * prefix. An exact name takes precedence, then the longest prefix.
          */
         public Builder certificate(String commonName, AccessRole role) {
+            Grant before = grantOf(commonName);
+            if (before.role().isPresent()) {
+                throw new IllegalArgumentException("certificate '" + commonName + "' is listed twice");
+            }
+            certificates.put(commonName, new Grant(Optional.of(role), before.shards()));
+            return this;
+        }
+
+        /**
+         * Gives roles on single shards to the certificates that have a common name or a prefix. They add to a role that {@link
+         * #certificate} gives to the same name, but not to that of a shorter prefix.
+         */
+        public Builder certificateOnShards(String commonName, ShardRoles shards) {
+            Grant before = grantOf(commonName);
+            if (!before.shards().equals(ShardRoles.NONE)) {
+                throw new IllegalArgumentException("the shards of certificate '" + commonName + "' are listed twice");
+            }
+            certificates.put(commonName, new Grant(before.role(), shards));
+            return this;
+        }
+
+        private Grant grantOf(String commonName) {
             int wildcard = commonName.indexOf(ANY);
             if (commonName.isBlank()
                     || commonName.startsWith("CN=")
@@ -105,10 +141,7 @@ public final class AccessPolicy {
                 throw new IllegalArgumentException(
                         "'" + commonName + "' is neither a common name, such as 'n1', nor a prefix, such as 'node-*'");
             }
-            if (certificates.putIfAbsent(commonName, Objects.requireNonNull(role, "role")) != null) {
-                throw new IllegalArgumentException("certificate '" + commonName + "' is listed twice");
-            }
-            return this;
+            return certificates.getOrDefault(commonName, Grant.NONE);
         }
 
         /**
@@ -118,11 +151,16 @@ public final class AccessPolicy {
          * @param sha256 its {@link AccessToken#sha256 hash}
          */
         public Builder token(String name, AccessRole role, String sha256) {
+            return token(name, Optional.of(role), ShardRoles.NONE, sha256);
+        }
+
+        /** Gives a token roles on single shards, and optionally one on the whole cluster. */
+        public Builder token(String name, Optional<AccessRole> role, ShardRoles shards, String sha256) {
             if (!name.matches("[A-Za-z0-9][A-Za-z0-9._@-]{0,63}")) {
                 throw new IllegalArgumentException(
                         "a token's name has 1 to 64 letters, digits and characters of ._@-, and starts with a letter or digit");
             }
-            if (role == AccessRole.NODE) {
+            if (role.equals(Optional.of(AccessRole.NODE))) {
                 throw new IllegalArgumentException(
                         "token '" + name + "' cannot have the role node; only a certificate can");
             }
@@ -130,7 +168,7 @@ public final class AccessPolicy {
                 throw new IllegalArgumentException(
                         "token '" + name + "' needs its SHA-256 hash as 64 hexadecimal digits, not the token itself");
             }
-            Caller caller = new Caller("token " + name, true, Optional.of(role));
+            Caller caller = new Grant(role, shards).heldBy("token " + name);
             if (tokens.putIfAbsent(sha256.toLowerCase(Locale.ROOT), caller) != null) {
                 throw new IllegalArgumentException("the hash of token '" + name + "' is listed twice");
             }

@@ -32,7 +32,12 @@ final class AuditLog {
     }
 
     void action(String caller, String action) {
-        lines.accept(printable(action, MAX_ACTION_CHARS) + " by " + printable(caller, MAX_NAME_CHARS));
+        action(caller, action, "");
+    }
+
+    /** @param origin follows the caller's name, however long that is */
+    void action(String caller, String action, String origin) {
+        lines.accept(printable(action, MAX_ACTION_CHARS) + " by " + printable(caller, MAX_NAME_CHARS) + origin);
     }
 
     synchronized void refusal(String caller, String reason) {

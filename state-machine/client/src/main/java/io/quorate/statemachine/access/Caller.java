@@ -1,5 +1,6 @@
 package io.quorate.statemachine.access;
 
+import io.quorate.topology.ShardId;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -8,16 +9,42 @@ import java.util.Optional;
  *
  * @param name for messages and the audit log: a certificate's subject, or {@code token NAME}; never a secret
  * @param authenticated whether it showed a trusted certificate or a known token
- * @param role empty if it may do nothing
+ * @param role its role on the whole cluster, if it has one
+ * @param shards its further roles on single shards
+ * @param address the IP address of its connection, if that is known
  */
-public record Caller(String name, boolean authenticated, Optional<AccessRole> role) {
+public record Caller(
+        String name, boolean authenticated, Optional<AccessRole> role, ShardRoles shards, Optional<String> address) {
     public Caller {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(role, "role");
+        Objects.requireNonNull(shards, "shards");
+        Objects.requireNonNull(address, "address");
     }
 
-    /** Returns whether the caller has this role or a higher one. */
+    /** Creates a caller without an address or roles on single shards. */
+    public Caller(String name, boolean authenticated, Optional<AccessRole> role) {
+        this(name, authenticated, role, ShardRoles.NONE, Optional.empty());
+    }
+
+    /** Returns this caller with the address that the audit log shows. */
+    public Caller from(String remoteAddress) {
+        return new Caller(name, authenticated, role, shards, Optional.of(remoteAddress));
+    }
+
+    /** Returns whether the caller has this role or a higher one on the whole cluster. */
     public boolean has(AccessRole needed) {
         return role.isPresent() && role.get().includes(needed);
+    }
+
+    /** Returns whether the caller has this role or a higher one on a shard, or on the whole cluster. */
+    public boolean has(AccessRole needed, ShardId shard) {
+        return has(needed)
+                || shards.on(shard).filter(own -> own.includes(needed)).isPresent();
+    }
+
+    /** Returns whether the caller has this role or a higher one anywhere. This admits a request whose shard is not known yet. */
+    public boolean hasOnAnyShard(AccessRole needed) {
+        return has(needed) || shards.byPattern().values().stream().anyMatch(own -> own.includes(needed));
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.statemachine.net.TokenHeader;
 import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
@@ -32,6 +33,10 @@ public final class AccessGate implements ServerInterceptor {
             QuorateMethods.SHIP_SERVICE, AccessRole.OPERATOR,
             QuorateMethods.CHUNK_SERVICE, AccessRole.OPERATOR);
 
+    /** These check the shard of each request, so a role on any shard admits a call. */
+    private static final Set<String> CHECK_SHARDS =
+            Set.of(QuorateMethods.CLIENT_SERVICE, QuorateMethods.ADMIN_SERVICE, QuorateMethods.SHIP_SERVICE);
+
     private AccessGate() {}
 
     /** Guards all services of a server, whenever they are added. The control must have a policy. */
@@ -40,7 +45,13 @@ public final class AccessGate implements ServerInterceptor {
             @Override
             public Attributes transportReady(Attributes connection) {
                 return connection.toBuilder()
-                        .set(CallAccess.KEY, new CallAccess(control, certificate(connection), Optional.empty()))
+                        .set(
+                                CallAccess.KEY,
+                                new CallAccess(
+                                        control,
+                                        certificate(connection),
+                                        Optional.empty(),
+                                        CallAccess.addressOf(connection)))
                         .build();
             }
         });
@@ -78,12 +89,14 @@ public final class AccessGate implements ServerInterceptor {
     private static final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         private final CallAccess access;
         private final AccessRole needed;
+        private final boolean checksShards;
         private volatile boolean refused;
         private boolean closed;
 
         GuardedCall(ServerCall<Q, A> call, CallAccess access) {
             super(call);
             this.access = access;
+            this.checksShards = CHECK_SHARDS.contains(call.getMethodDescriptor().getServiceName());
             this.needed = LOWEST_ROLES.getOrDefault(call.getMethodDescriptor().getServiceName(), AccessRole.NODE);
         }
 
@@ -91,6 +104,9 @@ public final class AccessGate implements ServerInterceptor {
         boolean admit() {
             if (refused) {
                 return false;
+            }
+            if (checksShards && access.caller().hasOnAnyShard(needed)) {
+                return true;
             }
             Optional<String> refusal =
                     access.refusal(needed, "calling", getMethodDescriptor().getFullMethodName());

@@ -19,6 +19,12 @@ public interface AdminHandler {
      */
     CompletableFuture<Bytes> call(String operation, Bytes json, Optional<String> principal);
 
+    /** Carries out one operation on a port without an access policy. The caller's address is for the audit log. */
+    default CompletableFuture<Bytes> call(
+            String operation, Bytes json, Optional<String> principal, Optional<String> address) {
+        return call(operation, json, principal);
+    }
+
     /** Carries out one operation on a port that has an access policy. A handler that does not know roles refuses everything. */
     default CompletableFuture<Bytes> callAs(Caller caller, String operation, Bytes json) {
         return CompletableFuture.failedFuture(new AdminException(

@@ -44,7 +44,11 @@ public final class AdminService implements BindableService {
         try {
             done = CallAccess.of(call)
                     .map(access -> handler.callAs(access.caller(), request.operation(), request.json()))
-                    .orElseGet(() -> handler.call(request.operation(), request.json(), principal(call)));
+                    .orElseGet(() -> handler.call(
+                            request.operation(),
+                            request.json(),
+                            principal(call),
+                            CallAccess.addressOf(call.getAttributes())));
         } catch (RuntimeException refused) {
             done = CompletableFuture.failedFuture(refused);
         }

@@ -4,9 +4,12 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
+import io.quorate.topology.ShardId;
+import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Attributes;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 
 /**
@@ -22,9 +25,15 @@ final class CallAccess {
     private final AccessControl control;
     private final Optional<X509Certificate> certificate;
     private final Optional<String> authorization;
+    private final Optional<String> address;
     private volatile Decision decision;
 
-    CallAccess(AccessControl control, Optional<X509Certificate> certificate, Optional<String> authorization) {
+    CallAccess(
+            AccessControl control,
+            Optional<X509Certificate> certificate,
+            Optional<String> authorization,
+            Optional<String> address) {
+        this.address = address;
         this.control = control;
         this.certificate = certificate;
         this.authorization = authorization;
@@ -36,13 +45,22 @@ final class CallAccess {
         return Optional.ofNullable(call.getAttributes().get(KEY));
     }
 
+    /** Returns the IP address at the other end of a connection. */
+    static Optional<String> addressOf(Attributes connection) {
+        return connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote
+                ? Optional.of(remote.getAddress().getHostAddress())
+                : Optional.empty();
+    }
+
     CallAccess withAuthorization(String header) {
-        return new CallAccess(control, certificate, Optional.of(header));
+        return new CallAccess(control, certificate, Optional.of(header), address);
     }
 
     /** The policy is read first, so a concurrent replacement leaves a decision that is seen to be stale. */
     private Decision decide() {
-        return new Decision(control.policy().orElseThrow(), control.identify(certificate, authorization));
+        AccessPolicy policy = control.policy().orElseThrow();
+        Caller caller = control.identify(certificate, authorization);
+        return new Decision(policy, address.map(caller::from).orElse(caller));
     }
 
     Caller caller() {
@@ -58,5 +76,13 @@ final class CallAccess {
     Optional<String> refusal(AccessRole needed, String action, String target) {
         Caller caller = caller();
         return caller.has(needed) ? Optional.empty() : Optional.of(control.deny(caller, needed, action + " " + target));
+    }
+
+    /** Returns the refusal, which has been audited, if the caller lacks the role on a shard. */
+    Optional<String> refusal(AccessRole needed, String action, ShardId shard) {
+        Caller caller = caller();
+        return caller.has(needed, shard)
+                ? Optional.empty()
+                : Optional.of(control.deny(caller, needed, shard, action + " " + shard));
     }
 }

@@ -141,7 +141,7 @@ final class RequestHandler {
     }
 
     private Optional<String> denial(AccessRole needed, String action, ShardId shard) {
-        return access.isEmpty() ? Optional.empty() : access.get().refusal(needed, action, shard.value());
+        return access.isEmpty() ? Optional.empty() : access.get().refusal(needed, action, shard);
     }
 
     private void handleLocate(Locate locate) {

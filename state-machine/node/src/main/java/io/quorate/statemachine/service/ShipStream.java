@@ -1,11 +1,13 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -22,6 +24,7 @@ final class ShipStream extends ServerCall.Listener<WireMessage> {
 
     private final ServerCall<WireMessage, WireMessage> call;
     private final ShipService service;
+    private final Optional<CallAccess> access;
     /** In the order of the requests. Guarded by itself, as the call is. */
     private final Deque<CompletableFuture<ShipAnswer>> unanswered = new ArrayDeque<>();
 
@@ -31,6 +34,7 @@ final class ShipStream extends ServerCall.Listener<WireMessage> {
     ShipStream(ServerCall<WireMessage, WireMessage> call, ShipService service) {
         this.call = call;
         this.service = service;
+        this.access = CallAccess.of(call);
         call.sendHeaders(new Metadata());
         call.request(WINDOW);
     }
@@ -39,7 +43,14 @@ final class ShipStream extends ServerCall.Listener<WireMessage> {
     public void onMessage(WireMessage message) {
         CompletableFuture<ShipAnswer> answer;
         try {
-            answer = service.take(ShipRequest.decode(message.joined()));
+            ShipRequest request = ShipRequest.decode(message.joined());
+            Optional<String> refusal =
+                    access.flatMap(caller -> caller.refusal(AccessRole.OPERATOR, "shipping to shard", request.shard()));
+            if (refusal.isPresent()) {
+                close(Status.PERMISSION_DENIED.withDescription(refusal.get()));
+                return;
+            }
+            answer = service.take(request);
         } catch (CorruptFormatException malformed) {
             close(Status.INVALID_ARGUMENT.withDescription("malformed message: " + malformed.getMessage()));
             return;

@@ -11,6 +11,7 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.PermissionDeniedException;
+import io.quorate.statemachine.access.ShardRoles;
 import io.quorate.statemachine.cluster.controller.ClusterOperations;
 import io.quorate.statemachine.cluster.controller.NodeRegistry;
 import io.quorate.statemachine.cluster.controller.RosterOperations;
@@ -233,8 +234,17 @@ public final class NodeOperations implements AdminHandler {
 
     @Override
     public CompletableFuture<Bytes> call(String operation, Bytes json, Optional<String> principal) {
+        return call(operation, json, principal, Optional.empty());
+    }
+
+    @Override
+    public CompletableFuture<Bytes> call(
+            String operation, Bytes json, Optional<String> principal, Optional<String> address) {
         Optional<AccessRole> role = access.isEnforced() ? Optional.empty() : Optional.of(AccessRole.NODE);
-        return callAs(new Caller(principal.orElse("anonymous"), principal.isPresent(), role), operation, json);
+        return callAs(
+                new Caller(principal.orElse("anonymous"), principal.isPresent(), role, ShardRoles.NONE, address),
+                operation,
+                json);
     }
 
     @Override
@@ -248,7 +258,9 @@ public final class NodeOperations implements AdminHandler {
             JsonNode arguments = JSON.readTree(json.utf8());
             boolean operator = caller.has(AccessRole.OPERATOR);
             if (!operator) {
-                access.require(caller, roleFor(run.operation(), arguments), "'" + operation + "'");
+                AccessRole needed = roleFor(run.operation(), arguments);
+                OperationAccess.require(access, caller, needed, run.operation(), arguments);
+                operator = needed == AccessRole.OPERATOR;
             }
             if (!AdminProtocol.FOR_ANY_CLUSTER.contains(operation)) {
                 AdminBinding.clusterIn(arguments).ifPresent(this::checkCluster);

@@ -1,0 +1,36 @@
+package io.quorate.server.http;
+
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.ship.HttpShipping;
+import java.util.Map;
+
+/** Where a caller needs a route's role. A route for operators needs it on the whole cluster, unless it is listed here. */
+enum RouteScope {
+    CLUSTER,
+    /** The shard in the path. */
+    PATH,
+    /** The shard in the body. A role on any shard admits the request, and the handler must then check that shard. */
+    BODY;
+
+    private static final String SHARD = "/api/v1/shards/{shard}";
+    private static final Map<String, RouteScope> OPERATOR_ROUTES = Map.of(
+            "POST " + SHARD + "/slots",
+            PATH,
+            "DELETE " + SHARD + "/slots/{slot}",
+            PATH,
+            "POST /api/v1/replication/failover",
+            BODY,
+            "POST /api/v1/replication/promote",
+            BODY,
+            "POST /api/v1/replication/demote",
+            BODY,
+            "POST " + HttpShipping.PATH,
+            BODY);
+
+    static RouteScope of(HttpRoute route) {
+        return route.path().startsWith(SHARD)
+                        && route.role().filter(AccessRole.WRITER::includes).isPresent()
+                ? PATH
+                : OPERATOR_ROUTES.getOrDefault(route.method() + " " + route.path(), CLUSTER);
+    }
+}
