@@ -5,6 +5,7 @@ import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.NodeDaemon;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ParentWatch;
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.tests.cluster.SqliteRows;
 import io.quorate.topology.ShardId;
@@ -13,16 +14,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A node process with the SQLite application, which it saves so often that kills meet unfinished saves. */
 public final class SqliteNode extends SqliteRows {
     /** Takes the arguments of {@code quorate node}, and runs until its parent ends. */
     public static void main(String[] args) throws IOException, InterruptedException {
+        serve(args, SqliteNode::new);
+    }
+
+    static void serve(String[] args, Supplier<Application> application) throws IOException, InterruptedException {
         LogSetup.tellOfStates();
         ParentWatch.haltWhenParentGone();
         NodeDaemon.start(
                 ConfigFile.read(Path.of(args[List.of(args).indexOf("--config") + 1])),
-                ApplicationCatalog.builtIn().with(SqliteNode::new));
+                ApplicationCatalog.builtIn().with(application));
         Thread.currentThread().join();
     }
 

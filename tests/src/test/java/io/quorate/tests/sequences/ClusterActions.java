@@ -137,8 +137,7 @@ final class ClusterActions {
                         world.machines(step.argument(2)),
                         application)
                 .mayHaveChanged()) {
-            world.created(step.argument(0));
-            world.shard(step).application = application;
+            world.created(step.argument(0), application);
         }
     }
 

@@ -254,7 +254,7 @@ final class StandbyActions {
                 shard,
                 shard.archive.orElseThrow(),
                 world.main.working().limit(3).toList());
-        world.created(shard.name);
+        world.created(shard.name, shard.application);
     }
 
     /** Restores the archive into a temporary shard, and returns that shard's keys. */

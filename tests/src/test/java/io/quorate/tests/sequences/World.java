@@ -89,8 +89,10 @@ final class World implements AutoCloseable {
         return shard.primary == main ? remote : main;
     }
 
-    void created(String name) {
-        shards.put(name, new Shard(name, main));
+    void created(String name, String application) {
+        Shard shard = new Shard(name, main);
+        shard.application = application;
+        shards.put(name, shard);
     }
 
     void removed(Shard shard) {
