@@ -132,7 +132,10 @@ public final class QuorateServer implements AutoCloseable {
         AccessControl whileStarting = new AccessControl(name, settings.node.access());
         Supplier<AccessControl> access = () -> node.map(QuorateNode::access).orElse(whileStarting);
         return PortBinding.start(
-                "http", "serve HTTP", address, () -> NodeHttpServer.start(address.resolve(), tls, access, routes));
+                "http",
+                "serve HTTP",
+                address,
+                () -> NodeHttpServer.start(address.resolve(), tls, access, routes, metrics));
     }
 
     private NodeHttpServer startProbes(ListenAddress address, Optional<TlsMaterial> tls) throws IOException {
@@ -196,7 +199,7 @@ public final class QuorateServer implements AutoCloseable {
         return health.look().ready();
     }
 
-    /** Stops being ready, hands leadership to other nodes within the drain timeout, and stops. A second call does nothing. */
+    /** Stops being ready, hands leadership over and answers accepted requests within the drain timeout, and stops. Idempotent. */
     @Override
     public synchronized void close() throws IOException {
         if (closed) {
@@ -204,6 +207,7 @@ public final class QuorateServer implements AutoCloseable {
         }
         closed = true;
         health.drain();
+        http.ifPresent(NodeHttpServer::stopAccepting);
         try {
             if (node.isPresent()) {
                 stopNode(node.get());
@@ -216,7 +220,12 @@ public final class QuorateServer implements AutoCloseable {
 
     private void stopNode(QuorateNode running) throws IOException {
         try (running) {
+            long startNanos = System.nanoTime();
             running.host().ifPresent(this::drain);
+            Duration left = drainTimeout.minusNanos(System.nanoTime() - startNanos);
+            if (http.isPresent() && !http.get().awaitAccepted(left)) {
+                log.warn("[{}] not all HTTP requests were answered within {} ms", name, drainTimeout.toMillis());
+            }
         }
         log.info("[{}] stopped", name);
     }

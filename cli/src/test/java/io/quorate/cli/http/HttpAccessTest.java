@@ -66,6 +66,12 @@ class HttpAccessTest {
             reader GET /api/v1/planner
             reader GET /api/v1/planner/plan
             reader GET /api/v1/planner/history
+            reader POST /api/v1/shards/{shard}/query
+            reader GET /api/v1/shards/{shard}/items
+            reader GET /api/v1/shards/{shard}/items/{key}
+            writer POST /api/v1/shards/{shard}/items/{key}
+            writer POST /api/v1/shards/{shard}/entries
+            writer POST /api/v1/shards/{shard}/transactions
             writer PUT /api/v1/shards/{shard}/keys/{key}
             writer DELETE /api/v1/shards/{shard}/keys/{key}
             operator POST /api/v1/wal/apply
@@ -186,7 +192,7 @@ class HttpAccessTest {
             } else {
                 assertThat(answer.status())
                         .as("%s %s as %s: %s", row[1], path, rank, answer.text())
-                        .isIn(200, 302, 400, 404);
+                        .isIn(200, 302, 400, 404, 409);
             }
         });
     }
@@ -195,6 +201,7 @@ class HttpAccessTest {
     void theNodesOwnCertificateDoesNotOpenTheMetadata() {
         grant("writer");
         withToken.get("shards/meta/keys").expect(403);
+        withToken.post("shards/meta/query", "").expect(403);
         withToken.get("shards/%6Deta/keys/node/n1").expect(403);
         withToken.put("shards/meta/keys/node/n1", "{}").expect(403);
         withToken
@@ -202,6 +209,10 @@ class HttpAccessTest {
                 .expect(200, "\"name\":\"token bob\",\"role\":\"writer\",\"mayOperate\":false");
         grant("operator");
         withToken.get("shards/meta/keys/node/n1").expect(200);
+        withToken.post("shards/meta/entries", "x").expect(409, "cluster's own");
+        withToken
+                .post("shards/meta/transactions", "{'writes':[{'key':'a','value':''}]}")
+                .expect(409, "cluster's own");
         withToken.delete("shards/meta/keys/node/n1").expect(409);
     }
 

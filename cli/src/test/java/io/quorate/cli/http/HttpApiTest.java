@@ -213,6 +213,11 @@ class HttpApiTest {
     }
 
     @Test
+    void everyEngineServesItsKindsOfData() {
+        new DataRouteChecks(api).run();
+    }
+
+    @Test
     void keysAreListedInPages() {
         Stream.of("p/1", "p/2", "p/3", "q")
                 .forEach(key -> api.put(KEYS + key, "v").expect(200));

@@ -1,10 +1,13 @@
 package io.quorate.server.api;
 
 import io.quorate.server.http.HttpProblem;
+import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import java.util.concurrent.CompletionException;
 
 /** Gives the cluster's errors their HTTP status. Status 503 invites a retry, so a change that may have happened never has it. */
 final class ApiErrors {
@@ -40,6 +43,18 @@ final class ApiErrors {
                         failure.error(),
                         failure.getMessage() + "; it may be partly or wholly done, and the request may be repeated")
                 : new HttpProblem(status, failure.error(), failure.getMessage());
+    }
+
+    /** Turns a failed read or write into an {@link HttpProblem}, and passes other failures on. */
+    static RuntimeException translate(Throwable failure) {
+        Throwable cause = Completions.cause(failure);
+        if (cause instanceof KvWriteException write) {
+            return of(write);
+        }
+        if (cause instanceof ReadUnavailableException read) {
+            return of(read.reason(), read.getMessage());
+        }
+        return cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
     }
 
     static HttpProblem of(KvWriteException failure) {

@@ -10,19 +10,24 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializerBase;
+import com.fasterxml.jackson.databind.type.LogicalType;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.wal.log.Bytes;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 /** Writes responses, and reads requests strictly: an unknown, repeated or mistyped field is refused by name. */
 final class ApiJson {
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
+    private static final JsonMapper MAPPER = JsonMapper.builder()
             .defaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
             .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
@@ -31,6 +36,15 @@ final class ApiJson {
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
             .addModule(new SimpleModule().addSerializer(new LowerCaseEnums()))
+            .build();
+
+    /** A number is not accepted as data, because its text would change: 1.10 would be stored as 1.1. */
+    private static final ObjectMapper DATA_MAPPER = MAPPER.copy()
+            .rebuild()
+            .withCoercionConfig(
+                    LogicalType.Textual, text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                            .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                            .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
             .build();
 
     private ApiJson() {}
@@ -49,15 +63,26 @@ final class ApiJson {
 
     /** Reads the body into a record, in which absent fields are null. */
     static <T> T read(HttpCall call, Class<T> type) {
+        return read(call, type, MAPPER);
+    }
+
+    /** As {@link #read(HttpCall, Class)}, for a body that holds keys and values. */
+    static <T> T readData(HttpCall call, Class<T> type) {
+        return read(call, type, DATA_MAPPER);
+    }
+
+    private static <T> T read(HttpCall call, Class<T> type, ObjectMapper mapper) {
         if (!call.header("Content-Type").orElse("").matches("(?i)application/json\\s*(;.*)?")) {
             throw new HttpProblem(415, "UNSUPPORTED_MEDIA_TYPE", "send the body with Content-Type: application/json");
         }
         try {
-            JsonNode json = MAPPER.readTree(call.body().utf8());
+            String text = ByteEncoding.strictUtf8(call.body())
+                    .orElseThrow(() -> HttpProblem.invalid("the body is not UTF-8"));
+            JsonNode json = mapper.readTree(text.startsWith("\uFEFF") ? text.substring(1) : text);
             if (!json.isObject()) {
                 throw HttpProblem.invalid("the body must be a JSON object");
             }
-            return MAPPER.treeToValue(json, type);
+            return mapper.treeToValue(json, type);
         } catch (UnrecognizedPropertyException e) {
             throw HttpProblem.invalid(
                     "unknown field '" + e.getPropertyName() + "'; the fields are " + e.getKnownPropertyIds());
@@ -65,11 +90,17 @@ final class ApiJson {
             throw HttpProblem.invalid(
                     e.getPath().isEmpty()
                             ? "the body must be one JSON object"
-                            : "field '" + e.getPath().get(0).getFieldName()
-                                    + "' has the wrong type or is out of range");
+                            : "field '" + fieldOf(e) + "' has the wrong type or is out of range");
         } catch (JsonProcessingException e) {
             throw HttpProblem.invalid("the body is not valid JSON: " + e.getOriginalMessage());
         }
+    }
+
+    private static String fieldOf(JsonMappingException failure) {
+        return failure.getPath().stream()
+                .map(JsonMappingException.Reference::getFieldName)
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining("."));
     }
 
     /** Jackson's own feature for this depends on the default locale. */

@@ -228,5 +228,5 @@ final class ApiViews {
 
     record EntriesView(List<EntryView> entries, String next) {}
 
-    record EntryView(String key, String value, long version) {}
+    record EntryView(String key, String value, long version, String versionString) {}
 }

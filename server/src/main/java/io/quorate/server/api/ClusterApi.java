@@ -24,23 +24,49 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 
 /** The route table of the cluster API. It is a module of the node: while the node does not serve, its routes answer 503. Thread-safe. */
 public final class ClusterApi implements NodeModule {
     private static final String PREFIX = "/api/v1/";
     private static final String KEY = "shards/{shard}/keys/{key...}";
+    private static final String ITEM = "shards/{shard}/items/{key...}";
     private static final String SLOT = "shards/{shard}/slots/{slot}";
 
     private Optional<ModuleContext> node = Optional.empty();
     /** Opened by the first request, so that a node whose API is unused pays nothing for it. */
-    private Optional<ClusterGateway> gateway = Optional.empty();
+    private volatile Optional<ClusterGateway> gateway = Optional.empty();
 
     private interface Operation {
         HttpReply answer(ClusterGateway cluster, HttpCall call);
     }
 
+    /** An operation on a shard's data. It must not block. */
+    private interface DataOperation {
+        CompletableFuture<HttpReply> answer(ShardTarget shard, HttpCall call);
+    }
+
     public List<HttpRoute> routes() {
+        return Stream.concat(dataRoutes().stream(), clusterRoutes().stream()).toList();
+    }
+
+    private List<HttpRoute> dataRoutes() {
+        return List.of(
+                read("GET", KEY, KeyApi.READ_PARAMETERS, KeyApi::get),
+                write("PUT", KEY, KeyApi.PUT_PARAMETERS, KeyApi::put),
+                write("DELETE", KEY, KeyApi.DELETE_PARAMETERS, KeyApi::delete),
+                read("GET", "shards/{shard}/keys", KeyApi.LIST_PARAMETERS, KeyApi::list),
+                write("POST", "shards/{shard}/entries", ApplicationApi.APPEND_PARAMETERS, ApplicationApi::append),
+                read("POST", "shards/{shard}/query", ApplicationApi.QUERY_PARAMETERS, ApplicationApi::query),
+                write("POST", "shards/{shard}/transactions", KeyApi.WRITE_PARAMETERS, TransactionApi::run),
+                read("GET", "shards/{shard}/items", ItemApi.LIST_PARAMETERS, ItemApi::list),
+                read("GET", ITEM, ItemApi.READ_PARAMETERS, ItemApi::get),
+                write("POST", ITEM, KeyApi.WRITE_PARAMETERS, ItemApi::update));
+    }
+
+    private List<HttpRoute> clusterRoutes() {
         return List.of(
                 HttpRoute.open(PREFIX + "openapi.json", call -> document()),
                 status("replication/topology", StatusRequest.STATUS, ReplicationApi::topology),
@@ -70,10 +96,6 @@ public final class ClusterApi implements NodeModule {
                         Set.of(ApiInput.TIMEOUT),
                         ShardApi::changeSlot),
                 admin("DELETE", SLOT, LogOps.CHANGE_SLOT, ShardApi::dropSlot, ApiInput.CONFIRM),
-                route("GET", "shards/{shard}/keys", AccessRole.READER, Lane.KEYS, KeyApi.LIST_PARAMETERS, KeyApi::list),
-                route("GET", KEY, AccessRole.READER, Lane.KEYS, KeyApi.READ_PARAMETERS, KeyApi::get),
-                route("PUT", KEY, AccessRole.WRITER, Lane.KEYS, KeyApi.WRITE_PARAMETERS, KeyApi::put),
-                route("DELETE", KEY, AccessRole.WRITER, Lane.KEYS, KeyApi.WRITE_PARAMETERS, KeyApi::delete),
                 status("planner", FailoverModule.STATUS, PlannerApi::status, ApiInput.TIMEOUT),
                 admin("PATCH", "planner", FailoverModule.SET_POLICY, PlannerApi::changePolicy),
                 status("planner/plan", FailoverModule.PLAN, PlannerApi::plan, ApiInput.TIMEOUT),
@@ -116,12 +138,31 @@ public final class ClusterApi implements NodeModule {
         return new HttpRoute(method, PREFIX + path, Optional.of(role), lane, parameters, call -> {
             try {
                 return operation.answer(gateway(), call);
-            } catch (KvWriteException e) {
-                throw ApiErrors.of(e);
-            } catch (ReadUnavailableException e) {
-                throw ApiErrors.of(e.reason(), e.getMessage());
+            } catch (KvWriteException | ReadUnavailableException e) {
+                throw ApiErrors.translate(e);
             }
         });
+    }
+
+    private HttpRoute read(String method, String path, Set<String> parameters, DataOperation operation) {
+        return data(method, path, AccessRole.READER, Lane.KEYS, parameters, operation);
+    }
+
+    private HttpRoute write(String method, String path, Set<String> parameters, DataOperation operation) {
+        return data(method, path, AccessRole.WRITER, Lane.KEYS, parameters, operation);
+    }
+
+    private HttpRoute data(
+            String method, String path, AccessRole role, Lane lane, Set<String> parameters, DataOperation operation) {
+        return HttpRoute.async(method, PREFIX + path, Optional.of(role), lane, parameters, call -> gatewayAsync(call)
+                .thenCompose(cluster -> cluster.target(call))
+                .thenCompose(shard -> operation.answer(shard, call))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ApiErrors.translate(failure))));
+    }
+
+    private CompletableFuture<ClusterGateway> gatewayAsync(HttpCall call) {
+        return gateway.map(CompletableFuture::completedFuture)
+                .orElseGet(() -> CompletableFuture.supplyAsync(this::gateway, call.executor()));
     }
 
     /** Returns the cluster's findings, if this node is one that exports them as metrics. */

@@ -3,10 +3,13 @@ package io.quorate.server.api;
 import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.client.BackPressure;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -26,18 +29,28 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The connections through which the routes reach the cluster. Thread-safe; its methods block. */
+/** The connections through which the routes reach the cluster. Thread-safe; its methods block, except {@link #target}. */
 final class ClusterGateway implements AutoCloseable {
     private static final Duration KEY_TIMEOUT = Duration.ofSeconds(10);
-    private static final long DESCRIPTOR_MILLIS = 1000;
+    private static final int MAX_LOOKUPS = 128;
+    // These exceed what the HTTP server admits, so that one shard cannot fill the client.
+    private static final int CLIENT_REQUESTS = 16_384;
+    private static final long CLIENT_BYTES = 256 << 20;
 
     private final ModuleContext node;
     private final TopologySurvey survey;
-    /** The shards without a replica here that were looked up a moment ago. */
-    private final Map<ShardId, ShardDescriptor> remote = new ConcurrentHashMap<>();
+    private final RemoteShards remote = new RemoteShards(this::lookUp, System::nanoTime);
+    private final ExecutorService lookups = new ThreadPoolExecutor(
+            0, MAX_LOOKUPS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named("http-lookup"));
+    /** The handles of the newest client. Changed only under this object's lock. */
+    private final Map<ShardId, ShardTarget> targets = new ConcurrentHashMap<>();
 
     // Guarded by this.
     private final List<QuorateClient> clients = new ArrayList<>();
@@ -99,20 +112,43 @@ final class ClusterGateway implements AutoCloseable {
         }
     }
 
-    ShardDescriptor describe(ShardId shard) {
-        return node.shards()
-                .find(shard)
-                .map(HostedShard::descriptor)
-                .or(() -> Optional.ofNullable(remote.get(shard)))
-                .orElseGet(() -> lookUp(shard));
+    /** Finds the shard in a request's path. The node calls it with its own certificate, so gRPC's rule for the metadata is applied here. */
+    CompletableFuture<ShardTarget> target(HttpCall call) {
+        ShardId id = ApiInput.shard(call);
+        if (id.equals(ShardId.METADATA)) {
+            call.require(AccessRole.OPERATOR);
+        }
+        return describe(id).thenCompose(shard -> {
+            ShardTarget known = targets.get(id);
+            return known != null && known.descriptor().equals(shard)
+                    ? CompletableFuture.completedFuture(known)
+                    : CompletableFuture.supplyAsync(() -> connect(shard), call.executor());
+        });
     }
 
-    private ShardDescriptor lookUp(ShardId shard) {
-        ShardDescriptor found = run(KEY_TIMEOUT, false, admin -> admin.find(shard));
-        remote.put(shard, found);
-        CompletableFuture.delayedExecutor(DESCRIPTOR_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(() -> remote.remove(shard));
-        return found;
+    CompletableFuture<ShardDescriptor> describe(ShardId shard) {
+        return node.shards()
+                .find(shard)
+                .map(hosted -> CompletableFuture.completedFuture(hosted.descriptor()))
+                .orElseGet(() -> remote.find(shard));
+    }
+
+    private CompletableFuture<ShardDescriptor> lookUp(ShardId shard) {
+        try {
+            return CompletableFuture.supplyAsync(() -> run(KEY_TIMEOUT, false, admin -> admin.find(shard)), lookups);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(
+                    lookups.isShutdown()
+                            ? notServing()
+                            : new HttpProblem(
+                                    503, "BUSY", "the node is already looking for " + MAX_LOOKUPS + " shards"));
+        }
+    }
+
+    private synchronized ShardTarget connect(ShardDescriptor shard) {
+        ShardTarget target = new ShardTarget(this, shard, client(shard));
+        targets.put(shard.shard(), target);
+        return target;
     }
 
     /**
@@ -128,10 +164,12 @@ final class ClusterGateway implements AutoCloseable {
         boolean recreated = !clientGroups.getOrDefault(shard.shard(), group).equals(group);
         if (clients.isEmpty() || recreated || !clientSeeds.containsAll(members)) {
             clientGroups.clear();
+            targets.clear();
             clientSeeds.addAll(survey.addresses());
             clientSeeds.addAll(members);
             ClientConfig config = ClientConfig.of(clientSeeds.toArray(String[]::new))
                     .withCluster(node.cluster())
+                    .withOutstanding(CLIENT_REQUESTS, CLIENT_BYTES, BackPressure.REJECT)
                     .withTimeout(KEY_TIMEOUT);
             QuorateClient next = QuorateClient.create(
                     node.settings().tls().map(config::withTls).orElse(config));
@@ -148,6 +186,8 @@ final class ClusterGateway implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        targets.clear();
+        lookups.shutdownNow();
         survey.close();
         clients.forEach(QuorateClient::close);
     }

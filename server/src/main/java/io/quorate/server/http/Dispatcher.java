@@ -1,17 +1,21 @@
 package io.quorate.server.http;
 
 import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.concurrent.Completions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpStatus;
-import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
@@ -20,29 +24,62 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes each request of one port through routing, authorization, limits and the audit log. No thread waits for a slow reader. */
+/**
+ * Takes each request of one port through routing, authorization, limits and the audit log. It runs on the threads that serve the
+ * connections and never blocks them: an action that {@linkplain HttpRoute#blocks blocks} gets a thread once its body has arrived.
+ */
 final class Dispatcher {
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
     private static final int MIN_GZIP_BYTES = 4096;
     private static final Pattern ACCEPTS_GZIP = Pattern.compile("\\bgzip\\s*(,|$)");
 
-    /** Values and error messages hold users' bytes, which a browser must neither run nor give to another origin. */
-    private static final Map<String, String> DEFAULT_HEADERS = Map.of(
-            "Cache-Control", "no-store",
-            "X-Content-Type-Options", "nosniff",
-            "Cross-Origin-Resource-Policy", "same-origin",
-            "Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'");
+    /** A larger request is parsed on a thread of its own, and a larger answer counts towards {@link #MAX_UNSENT_BYTES}. */
+    private static final int LARGE_BYTES = 16 << 10;
+
+    private static final long MAX_UNSENT_BYTES = 128 << 20;
+    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
 
     private final List<HttpRoute> routes;
     private final RequestGuard guard;
+    private final HttpMetrics metrics;
+    private final AcceptedRequests accepted;
     private final Map<Lane, LaneLimiter> limiters = new EnumMap<>(Lane.class);
+    private final Map<Lane, LaneQueues> queues = new EnumMap<>(Lane.class);
+    private final AtomicLong unsentBytes = new AtomicLong();
 
-    Dispatcher(List<HttpRoute> routes, RequestGuard guard) {
-        this.routes = List.copyOf(routes);
+    /** The state of one request, which passes from thread to thread. */
+    private static final class Exchange {
+        final Request request;
+        final Response response;
+        final long startNanos = System.nanoTime();
+        /** Run when the action and the response have both ended, even if the client left earlier. */
+        final List<Runnable> releases = new ArrayList<>();
+
+        Optional<HttpRoute> route = Optional.empty();
+
+        Exchange(Request request, Response response) {
+            this.request = request;
+            this.response = response;
+        }
+
+        boolean changes() {
+            return route.map(HttpRoute::changes)
+                    .orElseGet(() -> !List.of("GET", "HEAD").contains(request.getMethod()));
+        }
+    }
+
+    Dispatcher(List<HttpRoute> routes, RequestGuard guard, HttpMetrics metrics, AcceptedRequests accepted) {
+        // The most frequent requests are matched first.
+        this.routes = routes.stream()
+                .sorted(Comparator.comparing(route -> route.lane() != Lane.KEYS))
+                .toList();
         this.guard = guard;
+        this.metrics = metrics;
+        this.accepted = accepted;
         for (Lane lane : Lane.values()) {
             if (lane.maxRunning > 0) {
                 limiters.put(lane, new LaneLimiter(lane, System::nanoTime));
+                queues.put(lane, new LaneQueues(lane));
             }
         }
     }
@@ -50,26 +87,44 @@ final class Dispatcher {
     void handle(Request request, Response response, Callback callback) {
         // The idle timeout is for clients that stall. A handler that waits for the cluster has its own.
         request.addIdleTimeoutListener(timeout -> false);
-        send(request, response, answerOrProblem(request), callback);
+        Exchange exchange = new Exchange(request, response);
+        metrics.opened();
+        CompletableFuture.completedFuture(exchange)
+                .thenCompose(this::route)
+                .exceptionally(failure -> problem(exchange, Completions.cause(failure)))
+                .thenCompose(reply -> send(exchange, reply, accepted.isStopping()))
+                .whenComplete((sent, failure) -> {
+                    metrics.closed();
+                    exchange.releases.forEach(Runnable::run);
+                    complete(callback, failure);
+                });
     }
 
-    private HttpReply answerOrProblem(Request request) {
-        String method = request.getMethod();
-        try {
-            return route(request);
-        } catch (HttpProblem problem) {
-            return problem.reply(method);
-        } catch (IOException e) {
-            return new HttpProblem(400, "INCOMPLETE", "the request's body stalled, was cut off or is malformed")
-                    .reply(method);
-        } catch (RuntimeException e) {
-            log.error("{} {} failed", method, request.getHttpURI().getPath(), e);
-            return HttpProblem.indeterminate(500, "INTERNAL", "failed: " + e.getMessage() + "; the node's log has more")
-                    .reply(method);
+    private static void complete(Callback callback, Throwable failure) {
+        if (failure == null) {
+            callback.succeeded();
+        } else {
+            callback.failed(Completions.cause(failure));
         }
     }
 
-    private HttpReply route(Request request) throws IOException {
+    private HttpReply problem(Exchange exchange, Throwable failure) {
+        if (failure instanceof HttpProblem problem) {
+            metrics.failed(problem);
+            return problem.reply(exchange.changes());
+        }
+        log.error(
+                "{} {} failed",
+                exchange.request.getMethod(),
+                exchange.route.map(HttpRoute::path).orElse("request"),
+                failure);
+        return HttpProblem.indeterminate(
+                        500, "INTERNAL", "failed: " + failure.getMessage() + "; the node's log has more")
+                .reply(exchange.changes());
+    }
+
+    private CompletableFuture<HttpReply> route(Exchange exchange) {
+        Request request = exchange.request;
         if (request.getHttpURI().getFragment() != null) {
             throw new HttpProblem(
                     400, "MALFORMED", "the URL has a fragment; in a key, send '#' as %23 or use encoding=base64url");
@@ -80,7 +135,8 @@ final class Dispatcher {
         for (HttpRoute route : routes) {
             Optional<Map<String, String>> variables = route.match(path);
             if (variables.isPresent() && route.method().equals(method)) {
-                return serve(request, new HttpCall(request, route, variables.get(), guard));
+                exchange.route = Optional.of(route);
+                return serve(exchange, new HttpCall(request, route, variables.get(), guard));
             } else if (variables.isPresent()) {
                 allowed.add(route.method().equals("GET") ? "GET, HEAD" : route.method());
             }
@@ -93,29 +149,84 @@ final class Dispatcher {
                             + "; the 'http' port has /metrics, /health, /ready and the routes in /api/v1/openapi.json");
         }
         String methods = String.join(", ", allowed);
-        return new HttpProblem(405, "METHOD_NOT_ALLOWED", path + " takes " + methods + ", not " + method)
-                .reply(method)
-                .with("Allow", methods);
+        HttpProblem problem =
+                new HttpProblem(405, "METHOD_NOT_ALLOWED", path + " takes " + methods + ", not " + method);
+        return CompletableFuture.completedFuture(problem(exchange, problem).with("Allow", methods));
     }
 
-    private HttpReply serve(Request request, HttpCall call) throws IOException {
+    private CompletableFuture<HttpReply> serve(Exchange exchange, HttpCall call) {
         Lane lane = call.route().lane();
         guard.check(call);
+        if (lane == Lane.KEYS || lane == Lane.ADMIN) {
+            accepted.enter();
+            exchange.releases.add(accepted::leave);
+        }
+        if (lane.carriesData() || lane == Lane.ADMIN) {
+            accepted.requireServing();
+        }
         boolean confirms = lane == Lane.ADMIN && !call.caller().hasOnAnyShard(AccessRole.OPERATOR);
-        LaneLimiter limiter = limiters.get(confirms ? Lane.CONFIRMATIONS : lane);
-        if (limiter != null) {
-            limiter.enter(call.caller().authenticated() ? call.caller().name() : Request.getRemoteAddr(request));
-            Request.addCompletionListener(request, failure -> limiter.leave());
-        }
-        if (lane.reachesCluster()) {
-            call.readQuery();
-            call.readBody();
-        }
+        CompletableFuture<Void> admitted = admit(exchange, call, confirms ? Lane.CONFIRMATIONS : lane);
+        CompletableFuture<Void> received =
+                lane.reachesCluster() ? admitted.thenCompose(ready -> call.readBody()) : admitted;
         // A writer only confirms slots, and could flood the audit log with that.
-        HttpReply reply = lane == Lane.ADMIN && !confirms
-                ? audited(request, call)
-                : call.route().action().answer(call);
-        boolean compress = lane == Lane.STATUS
+        Function<Void, CompletableFuture<HttpReply>> action =
+                ready -> lane == Lane.ADMIN && !confirms ? audited(exchange.request, call) : answer(call);
+        return received.thenCompose(
+                        ready -> call.route().blocks() || call.body().length() > LARGE_BYTES
+                                ? received.thenComposeAsync(action, call.executor())
+                                : action.apply(ready))
+                .thenApply(reply -> lane == Lane.KEYS ? reserved(exchange, reply) : reply);
+    }
+
+    private CompletableFuture<Void> admit(Exchange exchange, HttpCall call, Lane lane) {
+        if (lane.maxRunning == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        limiters.get(lane)
+                .enter(call.caller().authenticated() ? call.caller().name() : Request.getRemoteAddr(exchange.request));
+        int bodyBytes = 0;
+        if (call.route().lane().reachesCluster()) {
+            call.readQuery();
+            bodyBytes = call.checkBody();
+        }
+        LaneQueues queue = queues.get(lane);
+        LaneQueues.Ticket ticket = queue.enter(LaneQueues.Demand.of(call, bodyBytes));
+        exchange.releases.add(() -> queue.leave(ticket));
+        if (!ticket.admitted.isDone() && lane != Lane.METRICS) {
+            Scheduler.Task timeout = exchange.request
+                    .getComponents()
+                    .getScheduler()
+                    .schedule(() -> ticket.admitted.completeExceptionally(LaneQueues.full()), QUEUE_TIMEOUT);
+            exchange.releases.add(timeout::cancel);
+        }
+        return ticket.admitted;
+    }
+
+    /** Bounds the memory that slow readers of all shards hold together. The answer to a write cannot be refused any more. */
+    private HttpReply reserved(Exchange exchange, HttpReply reply) {
+        int bytes = reply.body().length();
+        if (bytes > LARGE_BYTES) {
+            exchange.releases.add(() -> unsentBytes.addAndGet(-bytes));
+            if (unsentBytes.addAndGet(bytes) > MAX_UNSENT_BYTES && !exchange.changes()) {
+                throw new HttpProblem(
+                        503, "BUSY", "clients have yet to read " + MAX_UNSENT_BYTES + " bytes of earlier answers");
+            }
+        }
+        return reply;
+    }
+
+    private static CompletableFuture<HttpReply> answer(HttpCall call) {
+        try {
+            return call.route().action().answer(call).thenApply(reply -> compressed(call, reply));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(BodyReader.incomplete());
+        } catch (HttpProblem problem) {
+            return CompletableFuture.failedFuture(problem);
+        }
+    }
+
+    private static HttpReply compressed(HttpCall call, HttpReply reply) {
+        boolean compress = call.route().lane() == Lane.STATUS
                 && reply.body().length() >= MIN_GZIP_BYTES
                 && call.header("Accept-Encoding")
                         .filter(ACCEPTS_GZIP.asPredicate())
@@ -123,7 +234,7 @@ final class Dispatcher {
         return compress ? reply.gzipped() : reply;
     }
 
-    private HttpReply audited(Request request, HttpCall call) throws IOException {
+    private CompletableFuture<HttpReply> audited(Request request, HttpCall call) {
         // The log truncates long lines, so padding must not push the arguments out.
         String action = (request.getMethod() + " " + request.getHttpURI().getPathQuery() + " "
                         + call.body().utf8())
@@ -131,16 +242,15 @@ final class Dispatcher {
                 .replaceAll("&+", "&")
                 .strip();
         guard.access().audit(call.caller(), action);
-        try {
-            return call.route().action().answer(call);
-        } catch (HttpProblem problem) {
-            guard.access().audit(call.caller(), call.describe() + " failed (" + problem.getMessage() + ")");
-            throw problem;
-        }
+        return answer(call).whenComplete((reply, failure) -> {
+            if (Completions.cause(failure) instanceof HttpProblem problem) {
+                guard.access().audit(call.caller(), call.describe() + " failed (" + problem.getMessage() + ")");
+            }
+        });
     }
 
-    /** Answers the errors that Jetty finds itself, such as a malformed request. */
-    static boolean handleError(Request request, Response response, Callback callback) {
+    /** Answers the errors that Jetty finds itself, such as a malformed request. Jetty closes the connection after them. */
+    boolean handleError(Request request, Response response, Callback callback) {
         int status = response.getStatus();
         String detail =
                 Objects.toString(request.getAttribute(ErrorHandler.ERROR_MESSAGE), HttpStatus.getMessage(status));
@@ -159,24 +269,30 @@ final class Dispatcher {
                                 "MALFORMED",
                                 detail + "; if a key is the cause, send it with encoding=base64url");
                 };
-        send(request, response, problem.reply(request.getMethod()), callback);
+        Exchange exchange = new Exchange(request, response);
+        send(exchange, problem(exchange, problem), true).whenComplete((sent, failure) -> complete(callback, failure));
         return true;
     }
 
-    private static void send(Request request, Response response, HttpReply reply, Callback callback) {
-        response.setStatus(reply.status());
-        DEFAULT_HEADERS.forEach(response.getHeaders()::put);
-        reply.headers().forEach(response.getHeaders()::put);
-        if (!request.consumeAvailable()) {
-            response.getHeaders().put("Connection", "close");
+    private CompletableFuture<Void> send(Exchange exchange, HttpReply reply, boolean close) {
+        metrics.answered(exchange.route, reply.status(), System.nanoTime() - exchange.startNanos);
+        Request request = exchange.request;
+        ResponseWriter writer = new ResponseWriter(request, exchange.response, reply, close);
+        if (reply.producer().isEmpty()) {
+            return writer.write(true, reply.body());
         }
-        Scheduler.Task deadline = disconnectAfter(request, NodeHttpServer.CLIENT_TIMEOUT);
-        response.write(true, reply.body().buffer(), Callback.from(deadline::cancel, callback));
-    }
-
-    /** Bounds a transfer as a whole; the idle timeout alone would let a client trickle forever. */
-    static Scheduler.Task disconnectAfter(Request request, Duration timeout) {
-        EndPoint connection = request.getConnectionMetaData().getConnection().getEndPoint();
-        return request.getComponents().getScheduler().schedule(connection::close, timeout);
+        HttpStream stream = new HttpStream(
+                writer, request.getConnectionMetaData().getConnector().getExecutor());
+        accepted.add(stream);
+        if (request.getMethod().equals("HEAD")) {
+            stream.close();
+        }
+        try {
+            reply.producer().get().accept(stream);
+        } catch (RuntimeException e) {
+            log.error("the stream of {} failed", request.getHttpURI().getPath(), e);
+            stream.close();
+        }
+        return stream.ended();
     }
 }

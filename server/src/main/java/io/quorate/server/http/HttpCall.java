@@ -18,14 +18,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
 
-/** A request that has matched a route. Its methods throw {@link HttpProblem} for bad input. Used by one thread. */
+/** A request that has matched a route. Its methods throw {@link HttpProblem} for bad input. Used by one thread at a time. */
 public final class HttpCall {
     private final Request request;
+    private final Executor executor;
     private final HttpRoute route;
     private final RequestGuard guard;
     private final Caller caller;
@@ -37,6 +41,7 @@ public final class HttpCall {
 
     HttpCall(Request request, HttpRoute route, Map<String, String> variables, RequestGuard guard) {
         this.request = request;
+        this.executor = request.getConnectionMetaData().getConnector().getExecutor();
         this.route = route;
         this.guard = guard;
         this.parameters = new HashMap<>(variables);
@@ -60,6 +65,11 @@ public final class HttpCall {
     /** Returns the path as it was sent. */
     public String path() {
         return request.getHttpURI().getPath();
+    }
+
+    /** Returns the server's threads, for work that takes a while but does not wait for the cluster. */
+    public Executor executor() {
+        return executor;
     }
 
     public Caller caller() {
@@ -141,24 +151,30 @@ public final class HttpCall {
         }
     }
 
-    void readBody() throws IOException {
+    /** Returns the most bytes that the body can have, and refuses a body that its headers rule out. */
+    int checkBody() {
         if (header("Content-Encoding")
                 .filter(coding -> !coding.equalsIgnoreCase("identity"))
                 .isPresent()) {
             throw new HttpProblem(415, "UNSUPPORTED_MEDIA_TYPE", "send the body without a Content-Encoding");
         }
         int limit = route.lane().maxBodyBytes;
-        if (request.getLength() <= limit) {
-            body = Bytes.wrap(read(limit + 1, NodeHttpServer.CLIENT_TIMEOUT));
+        if (request.getLength() > limit) {
+            throw BodyReader.tooLarge(limit);
         }
-        if (request.getLength() > limit || body.length() > limit) {
-            throw new HttpProblem(413, "TOO_LARGE", "the body of this request may have at most " + limit + " bytes");
-        }
+        return request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)
+                ? limit
+                : (int) Math.max(0, request.getLength());
+    }
+
+    CompletableFuture<Void> readBody() {
+        return BodyReader.read(request, route.lane().maxBodyBytes).thenAccept(read -> body = read);
     }
 
     /** Reads the start of the body, and disconnects a client that takes longer than the timeout. */
     byte[] read(int maxBytes, Duration timeout) throws IOException {
-        Scheduler.Task deadline = Dispatcher.disconnectAfter(request, timeout);
+        EndPoint connection = request.getConnectionMetaData().getConnection().getEndPoint();
+        Scheduler.Task deadline = request.getComponents().getScheduler().schedule(connection::close, timeout);
         InputStream in = Request.asInputStream(request);
         try {
             return in.readNBytes(maxBytes);
@@ -173,6 +189,9 @@ public final class HttpCall {
             throw HttpProblem.invalid("'" + name + "' has bytes that must be percent-encoded");
         }
         byte[] in = raw.getBytes(StandardCharsets.UTF_8);
+        if (raw.indexOf('%') < 0) {
+            return Bytes.wrap(in);
+        }
         ByteArrayOutputStream out = new ByteArrayOutputStream(in.length);
         for (int i = 0; i < in.length; i++) {
             if (in[i] != '%') {

@@ -13,6 +13,7 @@ public final class HttpProblem extends RuntimeException {
     private final int status;
     private final String code;
     private final boolean indeterminate;
+    private final ObjectNode extensions = JsonNodeFactory.instance.objectNode();
 
     /** Creates the error of a request that had no effect. */
     public HttpProblem(int status, String code, String detail) {
@@ -44,14 +45,36 @@ public final class HttpProblem extends RuntimeException {
         }
     }
 
-    HttpReply reply(String method) {
+    /** Adds a field for programs. Call it before the problem is thrown. */
+    public HttpProblem with(String field, String value) {
+        extensions.put(field, value);
+        return this;
+    }
+
+    /** As {@link #with(String, String)}. */
+    public HttpProblem with(String field, int value) {
+        extensions.put(field, value);
+        return this;
+    }
+
+    public int status() {
+        return status;
+    }
+
+    String code() {
+        return code;
+    }
+
+    /** @param change whether the request asked for a change, and so has an outcome */
+    HttpReply reply(boolean change) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("title", HttpStatus.getMessage(status))
                 .put("status", status)
                 .put("code", code)
                 .put("detail", getMessage());
-        if (!method.equals("GET") && !method.equals("HEAD")) {
+        json.setAll(extensions);
+        if (change) {
             json.put("outcome", indeterminate ? "indeterminate" : "rejected");
         }
         HttpReply reply = HttpReply.of(status, "application/problem+json", Bytes.utf8(json + "\n"));

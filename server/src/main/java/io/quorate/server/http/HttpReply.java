@@ -4,16 +4,28 @@ import io.quorate.wal.log.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 
-/** A complete response. */
-public record HttpReply(int status, Map<String, String> headers, Bytes body) {
+/** A response, with either its whole body or the producer of a stream. */
+public record HttpReply(int status, Map<String, String> headers, Bytes body, Optional<Consumer<HttpStream>> producer) {
     public static final String JSON = "application/json; charset=utf-8";
 
     public HttpReply {
         headers = Map.copyOf(headers);
+    }
+
+    public HttpReply(int status, Map<String, String> headers, Bytes body) {
+        this(status, headers, body, Optional.empty());
+    }
+
+    /** Returns a response that stays open. The producer is called exactly once, even if the client has gone, and must not block. */
+    public static HttpReply stream(String contentType, Consumer<HttpStream> producer) {
+        return new HttpReply(200, Map.of("Content-Type", contentType), Bytes.EMPTY, Optional.of(producer));
     }
 
     public static HttpReply of(int status, String contentType, Bytes body) {
@@ -31,13 +43,15 @@ public record HttpReply(int status, Map<String, String> headers, Bytes body) {
     public HttpReply with(Map<String, String> more) {
         Map<String, String> all = new HashMap<>(headers);
         all.putAll(more);
-        return new HttpReply(status, all, body);
+        return new HttpReply(status, all, body, producer);
     }
 
-    HttpReply gzipped() throws IOException {
+    HttpReply gzipped() {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(compressed)) {
             body.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return new HttpReply(status, headers, Bytes.wrap(compressed.toByteArray())).with("Content-Encoding", "gzip");
     }

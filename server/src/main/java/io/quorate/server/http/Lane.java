@@ -8,12 +8,15 @@ public enum Lane {
     METRICS(4, 28, 0, 0),
     /** {@link WalEndpoint} applies the limits itself, after it has checked the signature. */
     SHIPPING(0, 0, 0, 0),
-    STATUS(32, 0, 100, 0),
+    STATUS(32, 256, 100, 0),
     /** These requests are written to the audit log. */
-    ADMIN(8, 0, 20, 64 << 10),
+    ADMIN(8, 64, 20, 64 << 10),
     /** Limits writers on {@link #ADMIN} routes, so that those who wait for a shard do not lock out the operator who repairs it. */
-    CONFIRMATIONS(8, 0, 20, 0),
-    KEYS(64, 0, 10_000, 2 << 20);
+    CONFIRMATIONS(32, 256, 20, 0),
+    /** Reads and writes of a shard's data. They hold no thread. */
+    KEYS(4096, 0, 100_000, 2 << 20),
+    /** Responses that stay open. They hold no thread. */
+    STREAMS(4096, 0, 1000, 0);
 
     /** 0 for no limit. */
     final int maxRunning;
@@ -33,6 +36,10 @@ public enum Lane {
 
     /** Returns whether the node acts in the cluster on the caller's behalf. Such requests get the checks of {@link RequestGuard}. */
     boolean reachesCluster() {
-        return this == STATUS || this == ADMIN || this == KEYS;
+        return this == STATUS || this == ADMIN || carriesData();
+    }
+
+    boolean carriesData() {
+        return this == KEYS || this == STREAMS;
     }
 }

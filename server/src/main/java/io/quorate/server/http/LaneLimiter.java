@@ -2,11 +2,10 @@ package io.quorate.server.http;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Applies the rate and concurrency limits of one lane. Thread-safe. */
+/** Limits the rate of each caller in one lane. Thread-safe. */
 final class LaneLimiter {
     /** A caller that was idle may send this many seconds' worth of requests at once. */
     static final int BURST_SECONDS = 5;
@@ -15,23 +14,15 @@ final class LaneLimiter {
 
     private final Lane lane;
     private final LongSupplier nanos;
-    private final Semaphore admitted;
-    private final Semaphore running;
     /** When each caller's token bucket is full again, least recently used first. Guarded by this. */
     private final Map<String, Long> fullAt = new LinkedHashMap<>(16, 0.75f, true);
 
     LaneLimiter(Lane lane, LongSupplier nanos) {
         this.lane = lane;
         this.nanos = nanos;
-        this.admitted = new Semaphore(lane.maxRunning + lane.maxWaiting);
-        this.running = new Semaphore(lane.maxRunning, true);
     }
 
-    /**
-     * Admits a request, which must {@link #leave} after its response.
-     *
-     * @throws HttpProblem if a limit is reached
-     */
+    /** @throws HttpProblem if the caller exceeds its rate */
     void enter(String caller) {
         if (lane.maxPerSecond > 0 && !takeToken(caller)) {
             throw new HttpProblem(
@@ -39,16 +30,6 @@ final class LaneLimiter {
                     "RATE_LIMITED",
                     "a caller may send " + lane.maxPerSecond + " requests of this kind per second");
         }
-        if (!admitted.tryAcquire()) {
-            throw new HttpProblem(
-                    503, "BUSY", "the node is already working on " + lane.maxRunning + " requests of this kind");
-        }
-        running.acquireUninterruptibly();
-    }
-
-    void leave() {
-        running.release();
-        admitted.release();
     }
 
     private synchronized boolean takeToken(String caller) {

@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import com.codahale.metrics.MetricRegistry;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -38,16 +39,19 @@ public final class NodeHttpServer implements AutoCloseable {
     static final int MAX_HEADER_BYTES = 16 << 10;
 
     private static final Logger log = LoggerFactory.getLogger(NodeHttpServer.class);
-    private static final int MAX_CONNECTIONS = 1024;
+    private static final int MAX_CONNECTIONS = 10_000;
     private static final int SPARE_THREADS = 16;
+    private static final int SELECTORS = Math.min(4, 1 + Runtime.getRuntime().availableProcessors() / 4);
     private static final int KEEP_ALIVE_MILLIS = 30_000;
     private static final int KEEP_ALIVE_AT_LIMIT_MILLIS = 1000;
     private static final int STOP_MILLIS = 500;
 
     private final Server server;
     private final InetSocketAddress address;
+    private final AcceptedRequests accepted;
 
-    private NodeHttpServer(Server server, InetSocketAddress address) {
+    private NodeHttpServer(Server server, InetSocketAddress address, AcceptedRequests accepted) {
+        this.accepted = accepted;
         this.server = server;
         this.address = address;
     }
@@ -64,26 +68,42 @@ public final class NodeHttpServer implements AutoCloseable {
             Supplier<AccessControl> access,
             List<HttpRoute> routes)
             throws IOException {
-        return start(address, tls, new RequestGuard(address, tls, access), routes);
+        return start(address, tls, access, routes, new MetricRegistry());
+    }
+
+    /** Starts serving, and counts the requests in a registry. */
+    public static NodeHttpServer start(
+            InetSocketAddress address,
+            Optional<TlsMaterial> tls,
+            Supplier<AccessControl> access,
+            List<HttpRoute> routes,
+            MetricRegistry metrics)
+            throws IOException {
+        return start(address, tls, new RequestGuard(address, tls, access), routes, metrics);
     }
 
     static NodeHttpServer start(
-            InetSocketAddress address, Optional<TlsMaterial> tls, RequestGuard guard, List<HttpRoute> routes)
+            InetSocketAddress address,
+            Optional<TlsMaterial> tls,
+            RequestGuard guard,
+            List<HttpRoute> routes,
+            MetricRegistry metrics)
             throws IOException {
         Server server = new Server(threads(), new ScheduledExecutorScheduler("http-timer", true), null);
         ServerConnector connector = connector(
                 server,
                 address,
                 tls.map(material -> secured(material, guard.access().isEnforced())));
-        Dispatcher dispatcher = new Dispatcher(routes, guard);
-        server.setHandler(new Handler.Abstract() {
+        AcceptedRequests accepted = new AcceptedRequests();
+        Dispatcher dispatcher = new Dispatcher(routes, guard, new HttpMetrics(metrics), accepted);
+        server.setHandler(new Handler.Abstract.NonBlocking() {
             @Override
             public boolean handle(Request request, Response response, Callback callback) {
                 dispatcher.handle(request, response, callback);
                 return true;
             }
         });
-        server.setErrorHandler(Dispatcher::handleError);
+        server.setErrorHandler(dispatcher::handleError);
         try {
             server.start();
         } catch (Exception e) {
@@ -94,15 +114,17 @@ public final class NodeHttpServer implements AutoCloseable {
                             + "; is another process using the port?",
                     e);
         }
-        return new NodeHttpServer(server, new InetSocketAddress(address.getAddress(), connector.getLocalPort()));
+        return new NodeHttpServer(
+                server, new InetSocketAddress(address.getAddress(), connector.getLocalPort()), accepted);
     }
 
     private static QueuedThreadPool threads() {
         int blocked = WalEndpoint.MOST_AT_ONCE
                 + Arrays.stream(Lane.values())
-                        .mapToInt(lane -> lane.maxRunning + lane.maxWaiting)
+                        .filter(lane -> !lane.carriesData())
+                        .mapToInt(lane -> lane.maxRunning)
                         .sum();
-        QueuedThreadPool threads = new QueuedThreadPool(blocked + SPARE_THREADS, 2, KEEP_ALIVE_MILLIS);
+        QueuedThreadPool threads = new QueuedThreadPool(blocked + SELECTORS + SPARE_THREADS, 2, KEEP_ALIVE_MILLIS);
         threads.setName("http");
         threads.setDaemon(true);
         threads.setReservedThreads(0);
@@ -118,6 +140,7 @@ public final class NodeHttpServer implements AutoCloseable {
         http.setRequestHeaderSize(MAX_HEADER_BYTES);
         http.setIdleTimeout(CLIENT_TIMEOUT.toMillis());
         http.setHeaderCacheCaseSensitive(true); // tokens differ by case
+        http.setHeaderCacheSize(0); // the cache takes about 100 KB for each connection
         // A key may hold any bytes. Routes match the raw path and none maps it to a file, so no path is ambiguous here.
         http.setUriCompliance(JettyVersions.anyPath());
         // Probes and scrapers use addresses that the certificate need not name. RequestGuard checks the host for the
@@ -129,7 +152,7 @@ public final class NodeHttpServer implements AutoCloseable {
                 null,
                 null,
                 0,
-                1,
+                SELECTORS,
                 AbstractConnectionFactory.getFactories(tls.orElse(null), new HttpConnectionFactory(http)));
         connector.setHost(address.getAddress().getHostAddress());
         connector.setPort(address.getPort());
@@ -153,6 +176,21 @@ public final class NodeHttpServer implements AutoCloseable {
     /** Where it serves, with the port that was taken. */
     public InetSocketAddress address() {
         return address;
+    }
+
+    /** Refuses further changes and requests for data, and ends the streams. Probes, metrics and status are still served. */
+    public void stopAccepting() {
+        accepted.stop();
+    }
+
+    /** After {@link #stopAccepting}, waits for the answers to earlier requests, and returns whether all were sent. */
+    public boolean awaitAccepted(Duration timeout) {
+        try {
+            return accepted.await(timeout);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     /** Stops at once; requests under way are cut off. */

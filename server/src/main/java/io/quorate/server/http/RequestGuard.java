@@ -97,10 +97,10 @@ final class RequestGuard {
     }
 
     private void checkExposure(HttpCall call) {
-        if (isExposed() && !call.route().method().equals("GET")) {
+        if (isExposed() && call.route().changes()) {
             throw refusal(call, "ACCESS_NOT_CONFIGURED", CHANGES_OFF);
         }
-        if (isExposed() && call.route().lane() == Lane.KEYS && !call.caller().authenticated()) {
+        if (isExposed() && call.route().lane().carriesData() && !call.caller().authenticated()) {
             throw refusal(
                     call,
                     "ACCESS_NOT_CONFIGURED",

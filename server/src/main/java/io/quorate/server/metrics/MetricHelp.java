@@ -17,6 +17,11 @@ final class MetricHelp {
             Map.entry("quorate_batcher_queued_bytes", "Bytes of the records that wait on the leader."),
             Map.entry("quorate_batcher_queued_records", "Records that wait on the leader."),
             Map.entry("quorate_checkpoint_age_seconds", "Since the last checkpoint, or since the shard was opened."),
+            Map.entry(
+                    "quorate_http_data_seconds", "Time to answer an HTTP request that reads or writes a shard's data."),
+            Map.entry("quorate_http_open_requests", "HTTP requests that wait, run or stream."),
+            Map.entry("quorate_http_refusals_total", "HTTP requests refused for access, size, load or unavailability."),
+            Map.entry("quorate_http_requests_total", "HTTP requests that were answered."),
             Map.entry("quorate_checkpoint_seconds", "Making a checkpoint durable."),
             Map.entry(
                     "quorate_replicas_differing", "Replicas on this node that were found to differ from their peers."),

@@ -2,6 +2,7 @@ package io.quorate.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
@@ -48,7 +49,11 @@ class DispatcherTest {
         }
         AccessControl access = new AccessControl(new NodeId("n1"), Optional.empty());
         server = NodeHttpServer.start(
-                LOOPBACK, Optional.empty(), new RequestGuard(configured, Optional.empty(), () -> access), routes);
+                LOOPBACK,
+                Optional.empty(),
+                new RequestGuard(configured, Optional.empty(), () -> access),
+                routes,
+                new MetricRegistry());
     }
 
     @AfterEach
@@ -157,7 +162,11 @@ class DispatcherTest {
                 AccessPolicy.builder().certificate("n1", AccessRole.NODE).build();
         AtomicReference<AccessControl> access = new AtomicReference<>(new AccessControl(node, Optional.of(policy)));
         server = NodeHttpServer.start(
-                LOOPBACK, Optional.empty(), new RequestGuard(LOOPBACK, Optional.empty(), access::get), List.of(route));
+                LOOPBACK,
+                Optional.empty(),
+                new RequestGuard(LOOPBACK, Optional.empty(), access::get),
+                List.of(route),
+                new MetricRegistry());
         List<Socket> held = new ArrayList<>();
         for (int i = 0; i < Lane.CONFIRMATIONS.maxRunning; i++) {
             held.add(open("PUT /slot", HOST));
@@ -176,7 +185,7 @@ class DispatcherTest {
     void fullLanesRefuseWhileProbesAreAnswered() throws IOException {
         start(LOOPBACK);
         List<Socket> held = new ArrayList<>();
-        for (Lane lane : List.of(Lane.STATUS, Lane.ADMIN, Lane.KEYS)) {
+        for (Lane lane : List.of(Lane.STATUS, Lane.ADMIN)) {
             for (int i = 0; i < lane.maxRunning; i++) {
                 held.add(open("GET /" + lane, HOST, "Hold: yes"));
             }

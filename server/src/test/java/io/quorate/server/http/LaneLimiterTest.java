@@ -14,11 +14,10 @@ class LaneLimiterTest {
     private void assertAdmitsExactly(int requests, String caller) {
         for (int i = 0; i < requests; i++) {
             limiter.enter(caller);
-            limiter.leave();
         }
         assertThatThrownBy(() -> limiter.enter(caller)).isInstanceOfSatisfying(HttpProblem.class, problem -> {
-            assertThat(problem.reply("POST").status()).isEqualTo(429);
-            assertThat(problem.reply("POST").headers()).containsEntry("Retry-After", "1");
+            assertThat(problem.reply(true).status()).isEqualTo(429);
+            assertThat(problem.reply(true).headers()).containsEntry("Retry-After", "1");
         });
     }
 

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * What a multi-master shard offers beyond {@link KvClient}: siblings, counters, sets, maps and exports. Thread-safe, immutable and
- * cheap to make. All methods block, and fail as those of {@link KvClient} do.
+ * cheap to make. Methods fail as those of {@link KvClient} do.
  *
  * <p>A write whose answer was lost is not repeated, and {@link KvWriteException#mayHaveHappened} says so. If the caller repeats an
  * increment then, it may count twice.
@@ -117,6 +117,51 @@ public final class MultiMasterClient {
         return write(new MergeCommand.UpdateMap(key, put, List.copyOf(remove)));
     }
 
+    /** As {@link #read}, without blocking. */
+    public CompletableFuture<KvReading> readAsync(Bytes key) {
+        return askAsync(new MergeQuery.Get(key));
+    }
+
+    /** As {@link #page}, without blocking. */
+    public CompletableFuture<KvReading> pageAsync(KvQuery.Range range) {
+        return askAsync(MergeAnswers.scan(range, MergeQuery.View.ALL));
+    }
+
+    /** As {@link #conflicts}, without blocking. */
+    public CompletableFuture<KvReading> conflictsAsync(KvQuery.Range range) {
+        return askAsync(MergeAnswers.scan(range, MergeQuery.View.CONFLICTS));
+    }
+
+    /** As {@link #put}, without blocking. */
+    public CompletableFuture<KvWritten> putAsync(Bytes key, Bytes value, SessionToken context) {
+        return writeAsync(new MergeCommand.Put(key, value, Optional.of(context.vector())));
+    }
+
+    /** As {@link #delete}, without blocking. */
+    public CompletableFuture<KvWritten> deleteAsync(Bytes key, SessionToken context) {
+        return writeAsync(new MergeCommand.Delete(key, Optional.of(context.vector())));
+    }
+
+    /** As {@link #keep}, without blocking. */
+    public CompletableFuture<KvWritten> keepAsync(Bytes key, KvItem.Type type, SessionToken context) {
+        return writeAsync(new MergeCommand.Keep(key, DataType.valueOf(type.name()), context.vector()));
+    }
+
+    /** As {@link #increment}, without blocking. */
+    public CompletableFuture<KvWritten> incrementAsync(Bytes key, long delta) {
+        return writeAsync(new MergeCommand.Increment(key, delta));
+    }
+
+    /** As {@link #updateSet}, without blocking. */
+    public CompletableFuture<KvWritten> updateSetAsync(Bytes key, Collection<Bytes> add, Collection<Bytes> remove) {
+        return writeAsync(new MergeCommand.UpdateSet(key, List.copyOf(add), List.copyOf(remove)));
+    }
+
+    /** As {@link #updateMap}, without blocking. */
+    public CompletableFuture<KvWritten> updateMapAsync(Bytes key, Map<Bytes, Bytes> put, Collection<Bytes> remove) {
+        return writeAsync(new MergeCommand.UpdateMap(key, put, List.copyOf(remove)));
+    }
+
     /**
      * Writes every key to a stream, which stays open. Writes that are made meanwhile may or may not be included.
      *
@@ -187,5 +232,15 @@ public final class MultiMasterClient {
     private Bytes ask(MergeQuery query) {
         return shard.queryAndWait(new MergeRead(token.vector(), query).encode(), ReadConsistency.EVENTUAL, preference)
                 .value();
+    }
+
+    private CompletableFuture<KvWritten> writeAsync(MergeCommand command) {
+        return shard.append(command.encode(), concern, shard.defaultTimeout())
+                .thenApply(outcome -> MergeAnswers.written(KvClient.committed(outcome), concern));
+    }
+
+    private CompletableFuture<KvReading> askAsync(MergeQuery query) {
+        return shard.query(new MergeRead(token.vector(), query).encode(), ReadConsistency.EVENTUAL, preference)
+                .thenApply(result -> MergeAnswers.reading(result.value()));
     }
 }

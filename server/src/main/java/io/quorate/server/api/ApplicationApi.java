@@ -1,0 +1,79 @@
+package io.quorate.server.api;
+
+import io.quorate.server.http.HttpCall;
+import io.quorate.server.http.HttpProblem;
+import io.quorate.server.http.HttpReply;
+import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.kv.client.SessionToken;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The routes that pass raw commands and queries to a shard's application, whichever it is. */
+final class ApplicationApi {
+    static final Set<String> APPEND_PARAMETERS = Set.of("concern");
+    static final Set<String> QUERY_PARAMETERS = Set.of("consistency", "maxStalenessMillis", "after");
+
+    private ApplicationApi() {}
+
+    static CompletableFuture<HttpReply> append(ShardTarget shard, HttpCall call) {
+        DataOptions.requireUnconditional(call);
+        ShardClient client = shard.writer(call);
+        return client.append(call.body(), DataOptions.concern(shard, call), client.defaultTimeout())
+                .thenApply(outcome -> reply(shard, outcome));
+    }
+
+    private static HttpReply reply(ShardTarget shard, AppendOutcome outcome) {
+        if (outcome instanceof AppendOutcome.Committed committed) {
+            Bytes result = committed.result().value();
+            if (committed.result().refused()) {
+                throw new HttpProblem(
+                                409,
+                                "REFUSED",
+                                ByteEncoding.strictUtf8(result).orElse("the application refused the entry"))
+                        .with("result", ByteEncoding.BASE64URL.encode(result));
+            }
+            HttpReply reply = result(shard, result, committed.lsn());
+            return committed.missing().isEmpty()
+                    ? reply
+                    : reply.with("Quorate-Missing", String.join(",", committed.missing()));
+        }
+        if (outcome instanceof AppendOutcome.LeaderDurable) {
+            return HttpReply.empty(202);
+        }
+        if (outcome instanceof AppendOutcome.Rejected rejected) {
+            throw ApiErrors.of(rejected.reason(), rejected.message());
+        }
+        if (outcome instanceof AppendOutcome.Indeterminate unknown) {
+            throw HttpProblem.indeterminate(
+                    504, "INDETERMINATE", unknown.message() + "; it may have been applied or may still be");
+        }
+        throw new AssertionError("unhandled: " + outcome);
+    }
+
+    static CompletableFuture<HttpReply> query(ShardTarget shard, HttpCall call) {
+        if (shard.isGossip() && !DataOptions.gossipToken(call).equals(SessionToken.NONE)) {
+            throw HttpProblem.invalid("a gossip shard takes 'after' only under /keys and /items");
+        }
+        ReadConsistency consistency = shard.isGossip() ? ReadConsistency.EVENTUAL : DataOptions.consistency(call);
+        ReadPreference preference = shard.isGossip() ? ReadPreference.PRIMARY : DataOptions.preference(consistency);
+        return shard.client()
+                .query(call.body(), consistency, preference)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Completions.cause(failure) instanceof IllegalArgumentException malformed
+                                ? HttpProblem.invalid(malformed.getMessage())
+                                : failure))
+                .thenApply(answer -> result(shard, answer.value(), answer.applied()));
+    }
+
+    /** The positions of a gossip shard mean nothing at another replica, so they are left out. */
+    private static HttpReply result(ShardTarget shard, Bytes value, Lsn lsn) {
+        HttpReply reply = HttpReply.of(200, KeyApi.BYTES, value);
+        return shard.isGossip() ? reply : reply.with("Quorate-Lsn", Long.toString(lsn.value()));
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorate.server.api;
+
+import io.quorate.server.http.HttpCall;
+import io.quorate.server.http.HttpProblem;
+import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+
+/** The shard that a request names, with a client that stays open for as long as one request may take. */
+record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClient client) {
+    ShardId id() {
+        return descriptor.shard();
+    }
+
+    boolean isGossip() {
+        return descriptor.consensus().isMultiMaster();
+    }
+
+    /** Returns the client for a request's write. Every route that writes data gets its client here. */
+    ShardClient writer(HttpCall call) {
+        if (id().equals(ShardId.METADATA)) {
+            throw new HttpProblem(
+                    409, "REFUSED", "shard " + ShardId.METADATA + " is the cluster's own; its keys cannot be written");
+        }
+        return client;
+    }
+
+    ShardTarget requireKv() {
+        if (!descriptor.application().equals(KvApplication.NAME)) {
+            throw new HttpProblem(
+                    409,
+                    "WRONG_APPLICATION",
+                    "shard " + id() + " has the application '" + descriptor.application()
+                            + "', and only 'kv' has keys");
+        }
+        return this;
+    }
+
+    ShardTarget requireGossip() {
+        if (!isGossip()) {
+            throw new HttpProblem(
+                    409,
+                    "WRONG_ENGINE",
+                    "shard " + id() + " is not a gossip shard, so it has no siblings, counters, sets or maps");
+        }
+        return requireKv();
+    }
+}

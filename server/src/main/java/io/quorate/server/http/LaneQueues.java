@@ -1,0 +1,172 @@
+package io.quorate.server.http;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.eclipse.jetty.util.thread.SerializedExecutor;
+
+/**
+ * Shares a lane among shards, so that requests which wait for one shard leave room for the others. The lane has two resources: places
+ * for requests, and a capacity that running requests use, which is threads or the bytes of bodies. A shard gets more of either only while
+ * it holds less than is still free. A request without a place is refused; one without capacity waits, with no thread and its body
+ * unread, for earlier requests of its own queue. Thread-safe.
+ */
+final class LaneQueues {
+    static final int MAX_PER_QUEUE = 1024;
+    /** The size of an answer is not known in advance, so only their number bounds the memory of reads. */
+    static final int MAX_RUNNING_READS = 64;
+
+    static final int MAX_BODY_BYTES = 64 << 20;
+    /** The number of places is enough of a bound for bodies up to this size. */
+    private static final int SMALL_BODY_BYTES = 4096;
+
+    /**
+     * What a request needs.
+     *
+     * @param queue empty if it concerns no single shard, in which case it runs at once or is refused
+     * @param weight how much of the capacity it uses while it runs
+     * @param maxRunning how many requests of its queue may run at once
+     */
+    record Demand(String queue, int weight, int maxRunning) {
+        static Demand of(HttpCall call, int bodyBytes) {
+            HttpRoute route = call.route();
+            String shard = call.text("shard").orElse("");
+            if (route.lane() != Lane.KEYS) {
+                boolean queued = route.lane() == Lane.METRICS || route.lane() != Lane.STREAMS && !shard.isEmpty();
+                return new Demand(
+                        queued ? route.method() + " " + route.path().replace("{shard}", shard) : "",
+                        1,
+                        Integer.MAX_VALUE);
+            }
+            int weight = bodyBytes <= SMALL_BODY_BYTES ? 0 : bodyBytes;
+            if (route.changes()) {
+                return new Demand("writes to shard " + shard, weight, MAX_PER_QUEUE);
+            }
+            // These need no leader, so they must not wait for reads that do.
+            boolean eventual =
+                    call.text("consistency").filter("eventual"::equals).isPresent();
+            return new Demand(
+                    (eventual ? "eventual reads of shard " : "reads of shard ") + shard, weight, MAX_RUNNING_READS);
+        }
+    }
+
+    /** A request's place, which it must give back with {@link #leave}. */
+    static final class Ticket {
+        /** Completes when the request may run. The caller bounds the wait. */
+        final CompletableFuture<Void> admitted = new CompletableFuture<>();
+
+        private final Demand demand;
+        private boolean running;
+
+        private Ticket(Demand demand) {
+            this.demand = demand;
+        }
+    }
+
+    /** The requests of one queue. It exists only while it has any. */
+    private static final class Share {
+        final Queue<Ticket> waiting = new ArrayDeque<>();
+        int running;
+        long weight;
+    }
+
+    /** The lane of metrics has a single queue, which may take all of it. */
+    private final boolean shared;
+    /** Keeps the stack flat when admitted requests end at once. */
+    private final Executor admissions = new SerializedExecutor();
+
+    // Guarded by this.
+    private final Map<String, Share> shares = new HashMap<>();
+    private int freePlaces;
+    private long freeCapacity;
+
+    LaneQueues(Lane lane) {
+        this.shared = lane != Lane.METRICS;
+        this.freePlaces = lane.maxRunning + lane.maxWaiting;
+        this.freeCapacity = lane == Lane.KEYS ? MAX_BODY_BYTES : lane.maxRunning;
+    }
+
+    /** @throws HttpProblem if there is no place for the request */
+    synchronized Ticket enter(Demand demand) {
+        Share share = Objects.requireNonNullElseGet(shares.get(demand.queue()), Share::new);
+        int held = share.running + share.waiting.size();
+        if (isFair(demand) && held >= Math.min(MAX_PER_QUEUE, freePlaces)) {
+            throw new HttpProblem(
+                    503,
+                    "BUSY",
+                    "the node already has " + held + " unanswered requests of this kind: " + demand.queue());
+        }
+        boolean runs = share.waiting.isEmpty() && fits(share, demand);
+        if (freePlaces == 0 || !runs && (share.running == 0 || demand.queue().isEmpty())) {
+            throw full();
+        }
+        Ticket ticket = new Ticket(demand);
+        freePlaces--;
+        shares.put(demand.queue(), share);
+        if (runs) {
+            start(share, ticket);
+            ticket.admitted.complete(null);
+        } else {
+            share.waiting.add(ticket);
+        }
+        return ticket;
+    }
+
+    /** Gives back the place of a request that has ended, whether it ran or not. */
+    void leave(Ticket ticket) {
+        for (Ticket next : release(ticket)) {
+            admissions.execute(() -> next.admitted.complete(null));
+        }
+    }
+
+    private synchronized List<Ticket> release(Ticket ticket) {
+        Share share = shares.get(ticket.demand.queue());
+        freePlaces++;
+        if (ticket.running) {
+            account(share, ticket.demand, -1);
+        } else {
+            share.waiting.remove(ticket);
+        }
+        List<Ticket> admitted = new ArrayList<>();
+        while (!share.waiting.isEmpty() && fits(share, share.waiting.element().demand)) {
+            Ticket next = share.waiting.remove();
+            start(share, next);
+            admitted.add(next);
+        }
+        if (share.running == 0 && share.waiting.isEmpty()) {
+            shares.remove(ticket.demand.queue());
+        }
+        return admitted;
+    }
+
+    private boolean isFair(Demand demand) {
+        return shared && !demand.queue().isEmpty();
+    }
+
+    private boolean fits(Share share, Demand demand) {
+        return share.running < demand.maxRunning()
+                && demand.weight() <= freeCapacity
+                && (demand.weight() == 0 || !isFair(demand) || share.weight < freeCapacity);
+    }
+
+    private void start(Share share, Ticket ticket) {
+        ticket.running = true;
+        account(share, ticket.demand, 1);
+    }
+
+    private void account(Share share, Demand demand, int requests) {
+        share.running += requests;
+        share.weight += (long) requests * demand.weight();
+        freeCapacity -= (long) requests * demand.weight();
+    }
+
+    static HttpProblem full() {
+        return new HttpProblem(503, "BUSY", "the node is already working on as many requests of this kind as it may");
+    }
+}
