@@ -16,6 +16,7 @@ import io.quorate.topology.ShardId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -75,6 +76,10 @@ public final class FailoverAdmin {
             FailoverJson.Policy before = call(FailoverModule.STATUS, FailoverJson.Query.of(0), deadline)
                     .policy();
             FailoverJson.Policy after = FailoverJson.write(change.apply(before.value()));
+            if (after.rebalance() && !before.rebalance()) {
+                // A leader of an earlier release refuses this call, but would ignore the setting.
+                call(FailoverModule.SPACE, AdminOperation.EMPTY, deadline);
+            }
             return call(FailoverModule.SET_POLICY, new FailoverJson.SetPolicy(node, before, after), deadline)
                     .value();
         });
@@ -100,6 +105,18 @@ public final class FailoverAdmin {
             throw new IllegalArgumentException("limit < 1: " + limit);
         }
         return read(FailoverModule.HISTORY, FailoverJson.Query.of(limit)).value();
+    }
+
+    /**
+     * Spreads the voters of all data shards over the nodes, by number and size, also while failover is disabled. One replica moves at a time,
+     * and the cluster ends a move even if this call does not. The timeout counts from the last progress.
+     *
+     * @param dryRun whether to change nothing, and report the moves that would be made
+     * @throws AdminException {@code REFUSED} while the cluster is in maintenance
+     */
+    public RebalanceReport rebalance(boolean dryRun, Consumer<String> progress) {
+        RebalanceRun run = new RebalanceRun(calls, request -> read(FailoverModule.REBALANCE, request), progress);
+        return dryRun ? run.preview() : run.run();
     }
 
     private <Q, R> R read(AdminOperation<Q, R> operation, Q arguments) {

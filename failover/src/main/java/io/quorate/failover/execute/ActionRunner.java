@@ -8,6 +8,7 @@ import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverDecision.Outcome;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.failover.plan.PlannerInput;
+import io.quorate.failover.plan.RebalanceForecast;
 import io.quorate.failover.plan.ShardConfiguration;
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
@@ -138,8 +139,26 @@ final class ActionRunner implements AutoCloseable {
     /** A withdrawal restores the old members, so the condition on them alone would let a deposed planner add its newcomer again. */
     private FailoverDecision fencedBy(FailoverLedger ledger) {
         FailoverDecision open = ledger.openFor(action).orElseThrow();
-        calls.fenceChanges(() -> store.checkOpen(open));
+        calls.fenceChanges(() -> {
+            store.checkOpen(open);
+            checkSourceOfMove();
+        });
         return open;
+    }
+
+    /** A gossip replica that is down may have the only copy of some writes, which a rebalance must not give up. */
+    private void checkSourceOfMove() {
+        if (!RebalanceForecast.isMove(action)
+                || seen.cluster().shards().stream()
+                        .noneMatch(shard -> shard.multiMaster()
+                                && shard.id().equals(expected().shard()))) {
+            return;
+        }
+        Optional<Peer> source = currentMembers().on(action.peer().node());
+        if (source.isPresent()
+                && calls.replicaOn(expected().shard(), source.get()).isEmpty()) {
+            throw new AdminException("FAILED", action.peer().node() + " does not answer, so it keeps its replica");
+        }
     }
 
     private void addMember() {
@@ -179,7 +198,22 @@ final class ActionRunner implements AutoCloseable {
     private void conclude(FailoverDecision open, ShardMembers members) {
         ShardConfiguration result =
                 new ShardConfiguration(members.shard(), members.generation(), List.copyOf(members.peers()));
-        store.update(now -> now.apply(now.ledger().conclude(open, result, action.reason(), Instant.now())));
+        boolean deleted = RebalanceForecast.isMove(action) && isDeleted();
+        store.update(now -> {
+            now.apply(now.ledger().conclude(open, result, action.reason(), Instant.now()));
+            if (deleted) {
+                now.setLedger(now.ledger().withStale(action.peer(), result.id(), false));
+            }
+        });
+    }
+
+    private boolean isDeleted() {
+        try {
+            checkDeleted();
+            return true;
+        } catch (AdminException unconfirmed) {
+            return false; // The ledger keeps the replica as stale.
+        }
     }
 
     /** Returns true for a peer that the cluster has, and whose node is not among the expected members. */

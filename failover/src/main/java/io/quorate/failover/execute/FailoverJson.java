@@ -11,6 +11,9 @@ import io.quorate.failover.plan.FailoverPlan;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.failover.plan.RankedNode;
+import io.quorate.failover.plan.RebalanceForecast;
+import io.quorate.failover.plan.RebalanceOrder;
+import io.quorate.failover.plan.ReplicaMove;
 import io.quorate.failover.plan.ShardConfiguration;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
@@ -39,6 +42,14 @@ public final class FailoverJson {
         }
     }
 
+    /** @param after asks for the moves whose decisions have a higher id */
+    public record Rebalance(@IfSet boolean dryRun, Optional<Long> after, List<RebalanceOrder.Place> barred) {}
+
+    /** @param holds why the planner waits */
+    public record Rebalancing(long lastId, List<BegunMove> begun, RebalanceForecast forecast, List<String> holds) {}
+
+    public record BegunMove(long id, ReplicaMove move, Peer target, Outcome outcome, String detail) {}
+
     public record SetPolicy(Optional<NodeId> node, Policy expected, Policy policy) {}
 
     public record Policy(
@@ -49,11 +60,12 @@ public final class FailoverJson {
             boolean balanceLeaders,
             List<String> preferredZones,
             Set<NodeId> spares,
-            Set<NodeId> maintenance) {
+            Set<NodeId> maintenance,
+            @IfSet boolean rebalance) {
         public FailoverPolicy value() {
             Duration after = Duration.ofMillis(replaceAfterMillis);
             return DescriptorJson.parse(() -> new FailoverPolicy(
-                    enabled, paused, after, maxFailed, balanceLeaders, preferredZones, spares, maintenance));
+                    enabled, paused, after, maxFailed, balanceLeaders, preferredZones, spares, maintenance, rebalance));
         }
     }
 
@@ -116,7 +128,8 @@ public final class FailoverJson {
                 policy.balanceLeaders(),
                 policy.preferredZones(),
                 policy.spares(),
-                policy.maintenance());
+                policy.maintenance(),
+                policy.rebalance());
     }
 
     public static FailoverPolicy readPolicy(JsonNode json) {

@@ -16,6 +16,7 @@ import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.failover.plan.PlannerActivity;
+import io.quorate.failover.plan.RebalanceOrder;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
@@ -48,6 +49,14 @@ public final class FailoverModule implements NodeModule {
 
     /** Adds a decision to the history, for a planner that may have given up its leadership by that decision. */
     public static final AdminOperation<Decision, Empty> RECORD = change("failover.record", Decision.class, Empty.class);
+
+    /** Lets the next move of a rebalance begin, and answers with its progress. */
+    public static final AdminOperation<FailoverJson.Rebalance, FailoverJson.Rebalancing> REBALANCE =
+            change("failover.rebalance", FailoverJson.Rebalance.class, FailoverJson.Rebalancing.class);
+
+    /** Answers with the node's free space and the sizes of its replicas. */
+    public static final AdminOperation<Empty, RebalanceOrder.Space> SPACE =
+            read("failover.space", Empty.class, RebalanceOrder.Space.class, Access.OPERATOR);
 
     private static final long TICK_MILLIS = 500;
 
@@ -91,6 +100,10 @@ public final class FailoverModule implements NodeModule {
             store.update(now -> now.apply(now.ledger().note(decision)));
             return EMPTY;
         });
+        Rebalancer rebalancer = new Rebalancer(node, store, loop);
+        node.serve(SPACE, request -> rebalancer.ownSpace());
+        node.serve(REBALANCE, rebalancer::answer);
+        PeriodicWork.start(timer, "rebalancing", rebalancer::tick, Rebalancer.PERIOD_SECONDS, TimeUnit.SECONDS);
         PeriodicWork.start(timer, "planning failover", loop::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -99,10 +112,12 @@ public final class FailoverModule implements NodeModule {
         FailoverPolicy wanted = request.policy().value();
         store.update(now -> {
             request.node().ifPresent(now::checkKnown);
-            if (!now.policy().equals(expected)) {
+            // A caller of an earlier release neither sees nor changes the setting for rebalancing.
+            boolean unseen = now.policy().rebalance() && !expected.rebalance();
+            if (!now.policy().equals(unseen ? expected.withRebalance(true) : expected)) {
                 throw new AdminException("CONFLICT", "another caller has changed the failover policy");
             }
-            now.setPolicy(wanted);
+            now.setPolicy(unseen ? wanted.withRebalance(true) : wanted);
         });
         return FailoverJson.write(wanted);
     }

@@ -16,6 +16,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Zones;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -92,8 +93,21 @@ final class FailoverTransaction {
         }
     }
 
+    /** A planner of an earlier release would drop the setting when it next writes the document. */
+    private void checkCanRebalance() {
+        if (metadata.featureLevel() < VersionSupport.EMBEDDING) {
+            throw new AdminException(
+                    "FEATURE_LEVEL",
+                    "continual rebalancing needs feature level " + VersionSupport.EMBEDDING
+                            + "; upgrade all nodes, then run 'quorate shards upgrade meta'");
+        }
+    }
+
     void setPolicy(FailoverPolicy policy) {
         unknownNodes(policy).forEach(this::checkKnown);
+        if (policy.rebalance()) {
+            checkCanRebalance();
+        }
         Set<String> zones = new TreeSet<>();
         cluster.nodes().forEach(node -> zones.addAll(List.of(node.zone(), Zones.datacentreOf(node.zone()))));
         zones.remove("");

@@ -9,6 +9,8 @@ import io.quorate.failover.plan.FailoverPlan;
 import io.quorate.failover.plan.FailoverPlanner;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.PlannerInput;
+import io.quorate.failover.plan.RebalanceForecast;
+import io.quorate.failover.plan.RebalanceOrder;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.concurrent.DaemonThreads;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +45,8 @@ final class PlannerLoop {
     private final Set<FailoverAction> interrupted = new HashSet<>();
     private Set<String> loggedHolds = Set.of();
     private boolean closed;
+
+    private volatile boolean askedToRebalance;
 
     // Used only by tick.
     private Optional<FailoverTransaction> state = Optional.empty();
@@ -65,12 +70,14 @@ final class PlannerLoop {
         }
     }
 
-    /** Returns nothing in a cluster in which failover was never configured. */
+    /** Returns nothing in a cluster in which failover was never configured, and no rebalance asked for. */
     private Optional<FailoverTransaction> refresh(MetadataShard metadata) {
         long lsn = metadata.appliedLsn();
         try {
-            if (lsn != readAtLsn) {
-                state = metadata.get(FailoverRecord.KEY).map(present -> new FailoverTransaction(metadata));
+            if (lsn != readAtLsn || askedToRebalance && state.isEmpty()) {
+                state = askedToRebalance || metadata.get(FailoverRecord.KEY).isPresent()
+                        ? Optional.of(new FailoverTransaction(metadata))
+                        : Optional.empty();
                 readAtLsn = lsn;
             }
             return state;
@@ -80,13 +87,27 @@ final class PlannerLoop {
         }
     }
 
-    private PlannerInput input(FailoverTransaction now, FailoverPolicy policy) {
+    PlannerInput input(FailoverTransaction now, FailoverPolicy policy) {
         return new PlannerInput(policy, now.ledger(), now.cluster(), health.report());
     }
 
     /** Returns what the planner would do now under a policy. */
     synchronized FailoverPlan preview(FailoverTransaction now, FailoverPolicy policy) {
         return planner.plan(input(now, policy));
+    }
+
+    /** Returns what the last tick read, if this node leads. Only the thread that ticks may call it. */
+    Optional<PlannerInput> leading() {
+        return state.filter(now -> node.ledMetadata().isPresent()).map(now -> input(now, now.policy()));
+    }
+
+    synchronized void rebalance(RebalanceOrder order) {
+        askedToRebalance = true;
+        planner.rebalance(order, health.report().nowMillis());
+    }
+
+    synchronized Supplier<RebalanceForecast> forecast(PlannerInput input, RebalanceOrder order) {
+        return planner.forecast(input, order);
     }
 
     private synchronized void lead(PlannerInput input) {

@@ -10,6 +10,7 @@ import io.quorate.topology.PeerId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Turns observations into actions. The caller begins the actions that {@link #step} returns, and reports the end of each with {@link
@@ -41,6 +42,9 @@ public final class FailoverPlanner {
                 .toList();
         for (FailoverAction action : start) {
             memory.running.put(action.subject(), action);
+            if (RebalanceForecast.isMove(action)) {
+                memory.beganMove(action.shard().orElseThrow().id());
+            }
             if (action.kind() == Kind.MOVE_LEADER && input.health().stateOf(action.peer()) != Health.HEALTHY) {
                 memory.evicted(action.peer());
             }
@@ -79,6 +83,7 @@ public final class FailoverPlanner {
             new LostNodeRules(round).plan();
             leaders.optimize();
         }
+        memory.order().ifPresent(order -> new RebalanceRules(round, order).plan());
         return round.result();
     }
 
@@ -132,6 +137,16 @@ public final class FailoverPlanner {
                 "nodes " + failed + " have failed, and no replacement begins with more than " + limit
                         + "; restart them, or run 'quorate failover enable --max-failed " + failed.size() + "'");
         return true;
+    }
+
+    /** Lets one move of a replica begin in the next seconds. The time is that of the health report. */
+    public void rebalance(RebalanceOrder order, long nowMillis) {
+        memory.order(order, nowMillis);
+    }
+
+    /** Returns what computes the moves that repeated orders would cause. Any thread may call that, once. */
+    public Supplier<RebalanceForecast> forecast(PlannerInput input, RebalanceOrder order) {
+        return new RebalanceRules(new PlanningRound(input, memory), order).forecast();
     }
 
     public void succeeded(FailoverAction action) {

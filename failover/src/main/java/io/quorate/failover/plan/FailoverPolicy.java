@@ -18,6 +18,7 @@ import java.util.TreeSet;
  * @param preferredZones the zones or datacentres in which leaders should be, best first; at most 16
  * @param spares the nodes that are chosen first as replacements
  * @param maintenance the nodes that are not replaced, are not chosen as replacements, and do not lead
+ * @param rebalance whether replicas are kept spread over the nodes
  */
 public record FailoverPolicy(
         boolean enabled,
@@ -27,7 +28,8 @@ public record FailoverPolicy(
         boolean balanceLeaders,
         List<String> preferredZones,
         Set<NodeId> spares,
-        Set<NodeId> maintenance) {
+        Set<NodeId> maintenance,
+        boolean rebalance) {
     /** The policy of a cluster in which none was set. Failover is disabled. */
     public static final FailoverPolicy DEFAULT =
             new FailoverPolicy(false, false, Duration.ofMinutes(10), 0, true, List.of(), Set.of(), Set.of());
@@ -51,32 +53,53 @@ public record FailoverPolicy(
         maintenance = Collections.unmodifiableSet(new TreeSet<>(maintenance));
     }
 
+    /** Creates a policy that does not rebalance replicas. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // This constructor is released.
+    public FailoverPolicy(
+            boolean enabled,
+            boolean paused,
+            Duration replaceAfter,
+            int maxFailed,
+            boolean balanceLeaders,
+            List<String> preferredZones,
+            Set<NodeId> spares,
+            Set<NodeId> maintenance) {
+        this(enabled, paused, replaceAfter, maxFailed, balanceLeaders, preferredZones, spares, maintenance, false);
+    }
+
+    public FailoverPolicy withRebalance(boolean on) {
+        return new FailoverPolicy(
+                enabled, paused, replaceAfter, maxFailed, balanceLeaders, preferredZones, spares, maintenance, on);
+    }
+
     public FailoverPolicy withEnabled(boolean on) {
         return new FailoverPolicy(
-                on, paused, replaceAfter, maxFailed, balanceLeaders, preferredZones, spares, maintenance);
+                on, paused, replaceAfter, maxFailed, balanceLeaders, preferredZones, spares, maintenance, rebalance);
     }
 
     public FailoverPolicy withPaused(boolean on) {
         return new FailoverPolicy(
-                enabled, on, replaceAfter, maxFailed, balanceLeaders, preferredZones, spares, maintenance);
+                enabled, on, replaceAfter, maxFailed, balanceLeaders, preferredZones, spares, maintenance, rebalance);
     }
 
     public FailoverPolicy withReplaceAfter(Duration time) {
         return new FailoverPolicy(
-                enabled, paused, time, maxFailed, balanceLeaders, preferredZones, spares, maintenance);
+                enabled, paused, time, maxFailed, balanceLeaders, preferredZones, spares, maintenance, rebalance);
     }
 
     public FailoverPolicy withMaxFailed(int nodes) {
         return new FailoverPolicy(
-                enabled, paused, replaceAfter, nodes, balanceLeaders, preferredZones, spares, maintenance);
+                enabled, paused, replaceAfter, nodes, balanceLeaders, preferredZones, spares, maintenance, rebalance);
     }
 
     public FailoverPolicy withBalanceLeaders(boolean on) {
-        return new FailoverPolicy(enabled, paused, replaceAfter, maxFailed, on, preferredZones, spares, maintenance);
+        return new FailoverPolicy(
+                enabled, paused, replaceAfter, maxFailed, on, preferredZones, spares, maintenance, rebalance);
     }
 
     public FailoverPolicy withPreferredZones(List<String> zones) {
-        return new FailoverPolicy(enabled, paused, replaceAfter, maxFailed, balanceLeaders, zones, spares, maintenance);
+        return new FailoverPolicy(
+                enabled, paused, replaceAfter, maxFailed, balanceLeaders, zones, spares, maintenance, rebalance);
     }
 
     public FailoverPolicy withSpare(NodeId node, boolean on) {
@@ -88,7 +111,8 @@ public record FailoverPolicy(
                 balanceLeaders,
                 preferredZones,
                 toggled(spares, node, on),
-                maintenance);
+                maintenance,
+                rebalance);
     }
 
     public FailoverPolicy withMaintenance(NodeId node, boolean on) {
@@ -100,7 +124,8 @@ public record FailoverPolicy(
                 balanceLeaders,
                 preferredZones,
                 spares,
-                toggled(maintenance, node, on));
+                toggled(maintenance, node, on),
+                rebalance);
     }
 
     private static Set<NodeId> toggled(Set<NodeId> nodes, NodeId node, boolean on) {

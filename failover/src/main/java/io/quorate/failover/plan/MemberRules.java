@@ -213,9 +213,14 @@ final class MemberRules {
                 && group.seen.voters() == action.intendedVoters();
         if (objection.isPresent() && group.isReachable()) {
             withdraw(group, action, objection.get());
-        } else if (complete && group.isReachable() || hasQuorum(group, action.intendedVoters(), action.peer())) {
+        } else if (complete && group.isReachable() || hasQuorum(group, action.intendedVoters(), uncounted(action))) {
             round.propose(action);
         }
+    }
+
+    /** The old voter of a move works until the newcomer votes, so it counts towards the quorum. */
+    private static PeerId uncounted(FailoverAction action) {
+        return RebalanceForecast.isMove(action) ? action.target().orElseThrow().id() : action.peer();
     }
 
     /** Returns why a replacement should not go on. A newcomer that lags is no reason, however long its checkpoint takes. */
@@ -236,6 +241,9 @@ final class MemberRules {
         }
         if (action.kind() == Kind.FILL_VACANCY || !group.seen.hasVoter(action.peer())) {
             return Optional.empty(); // The shard is short of a voter until this has finished.
+        }
+        if (RebalanceForecast.isMove(action)) {
+            return RebalanceRules.objection(round, action);
         }
         if (!round.policy.isActive() || round.inMaintenance(action.peer()) || round.inMaintenance(target)) {
             return Optional.of(round.policy.enabled() ? "maintenance has begun" : "failover was disabled");
@@ -266,7 +274,7 @@ final class MemberRules {
                 "an unfinished replacement has removed " + withdrawn.peer().node();
         if (group.seen.voters() >= withdrawn.intendedVoters()) {
             withdraw(group, withdrawn, "the shard has all its voters again");
-        } else if (!round.policy.isActive()) {
+        } else if (!round.mayCleanUp()) {
             round.hold(group.subject(), Cause.WAITING, reason + ", so the shard is short of a voter");
         } else if (hasQuorum(group, group.seen.voters() + 1, withdrawn.peer())) {
             add(
@@ -281,7 +289,7 @@ final class MemberRules {
     /** A stale replica may be the best copy left of a shard without a quorum, so it stays until most voters work. */
     private void deleteStaleReplica(Group group) {
         for (PeerId peer : round.ledger.stale().keySet()) {
-            if (round.policy.isActive()
+            if (round.mayCleanUp()
                     && round.ledger.isStale(peer, group.seen.id())
                     && round.isHealthy(peer)
                     && !round.inMaintenance(peer)

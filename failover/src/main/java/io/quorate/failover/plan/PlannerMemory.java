@@ -8,12 +8,15 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The running actions and the cooldowns of one node's planner. Losing them costs a retry or a move of a leader, but no safety. */
 final class PlannerMemory {
     /** A health report shows the result of a change after this long. */
     private static final Duration REPORT_DELAY = Duration.ofSeconds(3);
+
+    private static final Duration ORDER_LIFETIME = Duration.ofSeconds(2);
 
     private record Attempt(String subject, Kind kind) {}
 
@@ -27,6 +30,9 @@ final class PlannerMemory {
     private final Cooldowns<PeerId> evictions = new Cooldowns<>(Duration.ofHours(2));
     private final Cooldowns<String> changes = new Cooldowns<>(REPORT_DELAY);
     private final Map<NodeId, Long> inMaintenanceAt = new HashMap<>();
+    private final Cooldowns<ShardId> rebalanced = new Cooldowns<>(Duration.ofDays(1));
+    private Optional<RebalanceOrder> order = Optional.empty();
+    private long orderedAt;
     private long pausedAt = Long.MIN_VALUE;
     private long movesVisibleAt;
     private long takeoverVisibleAt;
@@ -34,7 +40,8 @@ final class PlannerMemory {
 
     void tick(FailoverPolicy policy, long nowMillis) {
         now = nowMillis;
-        List.of(failures, withdrawals, moves, evictions, changes).forEach(cooldowns -> cooldowns.expire(now));
+        List.of(failures, withdrawals, moves, evictions, rebalanced, changes)
+                .forEach(cooldowns -> cooldowns.expire(now));
         inMaintenanceAt
                 .values()
                 .removeIf(last -> now - last > policy.replaceAfter().toMillis());
@@ -129,5 +136,25 @@ final class PlannerMemory {
 
     boolean failedToJoin(ShardId shard, PeerId newcomer) {
         return withdrawals.isActive(new Admission(shard, newcomer), now, Duration.ofMinutes(1), Duration.ofHours(1));
+    }
+
+    void order(RebalanceOrder given, long nowMillis) {
+        order = Optional.of(given);
+        orderedAt = nowMillis;
+    }
+
+    /** An order expires, so that no further move begins after its command was stopped. */
+    Optional<RebalanceOrder> order() {
+        return order.filter(given -> now - orderedAt <= ORDER_LIFETIME.toMillis());
+    }
+
+    /** Uses up the order, whose sizes the move makes out of date. */
+    void beganMove(ShardId shard) {
+        order = Optional.empty();
+        rebalanced.add(shard, now, "");
+    }
+
+    boolean rebalancedRecently(ShardId shard) {
+        return rebalanced.isActive(shard, now, Duration.ofMinutes(1), Duration.ofHours(12));
     }
 }

@@ -72,6 +72,13 @@ final class PlanningRound {
                 .toList();
     }
 
+    /** Returns true if what earlier replacements have left may be cleaned up. An operator's rebalance permits that without failover. */
+    boolean mayCleanUp() {
+        return policy.isActive()
+                || !policy.paused()
+                        && memory.order().filter(RebalanceOrder::byOperator).isPresent();
+    }
+
     String zoneOf(PeerId peer) {
         return zones.getOrDefault(peer.node(), "");
     }

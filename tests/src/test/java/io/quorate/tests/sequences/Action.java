@@ -26,7 +26,7 @@ record Action(
     }
 
     static List<Action> all() {
-        return Stream.of(FaultActions.ALL, ClusterActions.ALL, StandbyActions.ALL)
+        return Stream.of(FaultActions.ALL, ClusterActions.ALL, RebalanceActions.ALL, StandbyActions.ALL)
                 .flatMap(List::stream)
                 .toList();
     }

@@ -93,6 +93,12 @@ public final class FailoverCommand extends CommandGroup {
                 description = "Whether to keep leaders spread over the nodes. Default: unchanged, initially on")
         private Optional<Switch> balance = Optional.empty();
 
+        @Option(
+                names = "--rebalance",
+                paramLabel = "on|off",
+                description = "Whether to keep replicas spread over the nodes. Default: unchanged, initially off")
+        private Optional<Switch> rebalance = Optional.empty();
+
         @Override
         public void run() {
             replaceAfter.ifPresent(time -> check("--replace-after", policy -> policy.withReplaceAfter(time)));
@@ -117,6 +123,7 @@ public final class FailoverCommand extends CommandGroup {
             return policy.withEnabled(true)
                     .withReplaceAfter(replaceAfter.orElse(policy.replaceAfter()))
                     .withMaxFailed(maxFailed.orElse(policy.maxFailed()))
+                    .withRebalance(rebalance.map(Switch.ON::equals).orElse(policy.rebalance()))
                     .withBalanceLeaders(balance.map(Switch.ON::equals).orElse(policy.balanceLeaders()))
                     .withPreferredZones(zones.isEmpty() ? policy.preferredZones() : namedZones());
         }

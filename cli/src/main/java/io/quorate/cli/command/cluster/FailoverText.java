@@ -28,6 +28,7 @@ final class FailoverText {
                 "  replace after    " + DurationText.format(policy.replaceAfter()),
                 "  max failed       " + (policy.maxFailed() == 0 ? "a third of the nodes" : policy.maxFailed()),
                 "  balance leaders  " + (policy.balanceLeaders() ? "on" : "off"),
+                "  rebalance        " + (policy.rebalance() ? "on" : "off"),
                 "  preferred zones  " + names(policy.preferredZones()),
                 "  spares           " + names(policy.spares()),
                 "  in maintenance   " + names(policy.maintenance())));

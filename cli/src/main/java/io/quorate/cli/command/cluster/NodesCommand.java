@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "nodes",
         description = {
-            "Lists the nodes of the cluster; adds, replaces, drains and removes them.",
+            "Lists the nodes of the cluster; adds, replaces, drains, rebalances and removes them.",
             "",
             "A node becomes part of a cluster by 'quorate init', by 'quorate nodes add', or when 'quorate peers add' makes it a member of"
                     + " a shard. It stays on the list, dead or alive, until it is removed here."
@@ -43,6 +43,7 @@ import picocli.CommandLine.Spec;
             NodesCommand.Chunks.class,
             EvacuationCommand.Replace.class,
             EvacuationCommand.Drain.class,
+            RebalanceCommand.class,
             NodesCommand.Remove.class
         })
 public final class NodesCommand extends CommandGroup {

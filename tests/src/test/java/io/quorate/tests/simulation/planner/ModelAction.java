@@ -5,6 +5,7 @@ import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.failover.plan.PlannerInput;
+import io.quorate.failover.plan.RebalanceForecast;
 import io.quorate.tests.simulation.RuleViolation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -86,7 +87,9 @@ final class ModelAction {
             return;
         }
         confirmed = true;
-        if (action.kind() == Kind.REPLACE && cluster.ledger.openFor(action).isEmpty()) {
+        if (action.kind() == Kind.REPLACE
+                && cluster.ledger.openFor(action).isEmpty()
+                && !RebalanceForecast.isMove(action)) {
             cluster.checkLost(shard, peer);
         }
         if (action.addsMember()) {

@@ -11,6 +11,7 @@ import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverHold;
 import io.quorate.failover.plan.FailoverPlanner;
 import io.quorate.failover.plan.PlannerInput;
+import io.quorate.failover.plan.RebalanceOrder;
 import io.quorate.tests.simulation.RuleViolation;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
@@ -174,5 +175,9 @@ final class ModelNode {
     @Override
     public String toString() {
         return peer.node().value();
+    }
+
+    void rebalance(RebalanceOrder order) {
+        planner.rebalance(order, metadata.orElseThrow().health().nowMillis());
     }
 }

@@ -93,6 +93,19 @@ public final class CheckpointStorage {
         return all.isEmpty() ? Optional.empty() : Optional.of(all.get(all.size() - 1));
     }
 
+    /** Returns the size of the newest checkpoint; 0 if there is none, or while it cannot be read. */
+    public long newestBytes() {
+        try {
+            Optional<StateCheckpoint> found = directory == null ? Optional.empty() : newest();
+            try (Stream<Path> files = found.isPresent() ? Files.walk(found.get().directory()) : Stream.empty()) {
+                return files.mapToLong(file -> file.toFile().length()).sum();
+            }
+        } catch (IOException | UncheckedIOException e) {
+            log.debug("cannot measure the checkpoint in {}", directory, e);
+            return 0;
+        }
+    }
+
     /** Checkpoints, oldest first. Directories that are no finished checkpoint have other names and are not seen. */
     private List<StateCheckpoint> list() throws IOException {
         List<StateCheckpoint> found = new ArrayList<>();

@@ -45,6 +45,11 @@ public final class DiskGuard {
         return !full && usableBytes >= bytes;
     }
 
+    /** Returns the free space beyond twice the reserve, which is negative on a disk that is full or nearly so. */
+    public long spareBytes() {
+        return usableBytes - 2 * reserveBytes;
+    }
+
     public String message() {
         return "the disk of " + directory + " has " + (usableBytes >> 20) + " MiB left, less than the reserve of "
                 + (reserveBytes >> 20) + " MiB; free some, appends go on by themselves";

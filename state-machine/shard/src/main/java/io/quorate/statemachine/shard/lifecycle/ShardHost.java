@@ -75,6 +75,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final GrpcPeerCalls peers;
     private final EngineTransport transport;
     private final DiskGuard disk;
+    private final HostSpace space;
     private final PreloadTable preloads;
     private final ShardLives lives;
     private final SoleProcess alone;
@@ -117,6 +118,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 preloads,
                 new LastCopies(settings, directory, this::contacts),
                 this::serve);
+        this.space = new HostSpace(settings.self(), directory, disk, lives.served());
         this.authority = new NodeAuthority(this);
         this.alone = new SoleProcess(
                 settings, recovery, lives, peers, addresses, transport.forEngine(AddressExchange.PROTOCOL), authority);
@@ -366,7 +368,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 lives.wantReopened(hosted.shard().descriptor().groupId());
             }
             if (hosted.checkpoints().isDue(hosted.shard().bytesSinceCheckpoint(), now, shards)) {
-                checkpoint(hosted.shard(), hosted.checkpoints());
+                space.checkpoint(hosted.shard(), hosted.checkpoints());
             }
         }
         for (MultiMasterReplica replica : lives.served().multiMaster()) {
@@ -374,7 +376,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 lives.wantReopened(replica.descriptor().groupId());
             }
             if (replica.tick(now)) {
-                checkpoint(replica, replica.schedule());
+                space.checkpoint(replica, replica.schedule());
             }
         }
         if (disk.hasRoom(REOPEN_BYTES) && !alone.isRefused() && lives.beginsReopening(now)) {
@@ -382,14 +384,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         }
     }
 
-    private void checkpoint(HostedShard replica, CheckpointSchedule schedule) {
-        replica.checkpoint(ShardCheckpoints.PATIENCE).whenComplete((lsn, failure) -> {
-            if (failure != null) {
-                ShardId shard = replica.descriptor().shard();
-                log.warn("[{}/{}] checkpoint failed; tried again later", settings.self(), shard, failure);
-            }
-            schedule.finished(failure == null);
-        });
+    public HostSpace space() {
+        return space;
     }
 
     /** Tells other nodes that ask that this one is about to stop, so that none hands leadership to it. */

@@ -1,0 +1,63 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.shard.apply.CheckpointSchedule;
+import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Measures the space of a node's replicas, and starts the checkpoints that release it. Thread-safe. */
+public final class HostSpace {
+
+    private static final Logger log = LoggerFactory.getLogger(HostSpace.class);
+
+    private final PeerId self;
+    private final HostDirectory directory;
+    private final DiskGuard disk;
+    private final ServedReplicas served;
+
+    HostSpace(PeerId self, HostDirectory directory, DiskGuard disk, ServedReplicas served) {
+        this.self = self;
+        this.directory = directory;
+        this.disk = disk;
+        this.served = served;
+    }
+
+    /** As {@link DiskGuard#spareBytes}. */
+    public long spareBytes() {
+        return disk.spareBytes();
+    }
+
+    /** Returns the size of each replica's newest checkpoint, by the name of its shard. */
+    public Map<String, Long> checkpointSizes() {
+        Map<String, Long> sizes = new HashMap<>();
+        for (ServedReplicas.Served hosted : served.all()) {
+            CheckpointStorage checkpoints = hosted.driver().state().checkpoints();
+            sizes.put(hosted.shard().descriptor().shard().value(), checkpoints.newestBytes());
+        }
+        for (MultiMasterReplica replica : served.multiMaster()) {
+            Path checkpoints = directory.checkpoints(replica.descriptor().groupId());
+            sizes.put(replica.descriptor().shard().value(), new CheckpointStorage(checkpoints).newestBytes());
+        }
+        return sizes;
+    }
+
+    CompletableFuture<Lsn> checkpoint(HostedShard replica, CheckpointSchedule schedule) {
+        return replica.checkpoint(ShardCheckpoints.PATIENCE).whenComplete((lsn, failure) -> {
+            if (failure != null) {
+                ShardId shard = replica.descriptor().shard();
+                log.warn("[{}/{}] checkpoint failed; tried again later", self, shard, failure);
+            }
+            schedule.finished(failure == null);
+        });
+    }
+}
