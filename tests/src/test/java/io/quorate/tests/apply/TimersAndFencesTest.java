@@ -30,6 +30,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.FencingToken;
+import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
@@ -55,7 +56,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What replicas make of timers and fences, without a cluster. */
+/** What replicas make of timers, fences and idempotency keys, without a cluster. */
 class TimersAndFencesTest {
     private static final UUID GROUP = new UUID(1, 2);
     private static final Bytes KEY = Bytes.utf8("k");
@@ -313,6 +314,67 @@ class TimersAndFencesTest {
                 .isInstanceOf(Committed.class);
     }
 
+    private static LogRecord keyed(String key, KvCommand command) {
+        return user(command.encode()).keyedBy(new IdempotencyKey(key));
+    }
+
+    @Test
+    void aKeyFollowsTheFenceInARecord() {
+        IdempotencyKey key = new IdempotencyKey("a");
+        FencingToken token = new FencingToken(GROUP, 3, 4);
+        LogRecord both = LogRecord.decode(user(KEY).fencedBy(token).keyedBy(key).encoded(), 0);
+
+        assertThat(hex(user(KEY).keyedBy(key).encoded()))
+                .matches("00000031.{8}010000040{40}ca978112ca1bbdcafac231b39a23dc4d6b");
+        assertThat(hex(both.encoded())).matches("0000004d.{8}010000050{40}.{56}ca978112ca1bbdcafac231b39a23dc4d6b");
+        assertThat(both).isEqualTo(user(KEY).keyedBy(key).fencedBy(token));
+        assertThat(both.fence()).contains(token);
+        assertThat(both.keyDigest()).contains(key.digest());
+        assertThat(both.payload()).isEqualTo(KEY);
+    }
+
+    @Test
+    void aRepeatGetsTheFirstAnswerInTheSameBatchAndAfterARecovery() {
+        Replica replica = kv();
+        LogRecord failing =
+                keyed("a", KvCommand.transaction().ifPresent(KEY).delete(KEY).build());
+        LogRecord put = keyed("b", KvCommand.put(KEY, KEY)).fencedBy(new FencingToken(GROUP, 1, 1));
+        List<AppendOutcome> first = replica.commit(List.of(failing, put, failing, put));
+        assertThat(first.subList(2, 4)).isEqualTo(first.subList(0, 2));
+
+        replica.machine.continueIn(new UUID(3, 4), 1, 5);
+        replica.restart();
+
+        assertThat(replica.commit(List.of(failing, put))).isEqualTo(first.subList(0, 2));
+        assertThat(((Rejected) replica.commit(keyed("b", KvCommand.delete(KEY)))).reason())
+                .isEqualTo(RejectReason.IDEMPOTENCY_KEY_REUSED);
+        assertThat(replica.entries).hasSize(2);
+        assertThat(replica.hasKey()).isTrue();
+    }
+
+    @Test
+    void aPromotedStandbyKnowsTheKeysOfTheCopiedStateAndOfTheLog() {
+        Replica primary = kv();
+        Replica standby = new Replica(new KvApplication(), VersionSupport.EMBEDDING, true);
+        LogHistory history = LogHistory.of(GROUP);
+        List<LogRecord> records = List.of(keyed("a", KvCommand.put(KEY, KEY)), keyed("b", KvCommand.delete(KEY)));
+        primary.commit(records.get(0));
+        try (StateSnapshot state = primary.store.snapshot()) {
+            StateCopy.cut(
+                    state,
+                    new ShippedState.Copy(7, history, new Lsn(1), 1, 0),
+                    16,
+                    part -> standby.commit(LogRecord.sessionless(EntryKind.STATE, part.encode(Compression.LZ4)))
+                            instanceof Committed);
+        }
+        List<AppendOutcome> first = primary.commit(records);
+        standby.commit(LogRecord.sessionless(
+                EntryKind.SHIPPED, new ShippedEntries(history, 0, primary.entries).encode(Compression.LZ4)));
+        standby.commit(LogRecord.sessionless(EntryKind.PROMOTE, FollowedLog.promotion(new UUID(3, 4), false)));
+
+        assertThat(standby.commit(records)).isEqualTo(first);
+    }
+
     private static void assertStale(Replica replica, FencingToken token) {
         assertThat(replica.commit(user(KvCommand.delete(KEY).encode()).fencedBy(token)))
                 .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
@@ -321,11 +383,10 @@ class TimersAndFencesTest {
     }
 
     @Test
-    void aPlainPutReadsNothingHoweverManyTimersArePending() {
+    void aPlainPutReadsNothingHoweverManyTimersAndKeysThereAre() {
         Replica replica = kv();
         replica.commit(IntStream.range(0, 1000)
-                .mapToObj(key ->
-                        user(KvCommand.put(Bytes.utf8("k" + key), KEY, TTL).encode()))
+                .mapToObj(key -> keyed("i" + key, KvCommand.put(Bytes.utf8("k" + key), KEY, TTL)))
                 .toList());
         List<String> reads = new ArrayList<>();
         replica.machine = new ReplicaStateMachine(

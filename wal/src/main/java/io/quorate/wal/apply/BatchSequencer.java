@@ -44,6 +44,7 @@ public final class BatchSequencer {
     private final FollowedLog followed;
     private Set<Lsn> skippedByPrimary = Set.of();
     private Predicate<Bytes> pendingTimers = timer -> false;
+    private Function<LogRecord, Optional<AppendOutcome>> keyedAnswers = record -> Optional.empty();
     private long applied;
     /** Invariant: never goes back. */
     private long clusterTimeMillis;
@@ -75,6 +76,11 @@ public final class BatchSequencer {
     /** Sets the test of whether a {@link LogRecord#timer} has neither fired nor been cancelled. */
     public void checkTimersWith(Predicate<Bytes> isPending) {
         pendingTimers = isPending;
+    }
+
+    /** Sets what answers a record that must not become an entry because of its {@link LogRecord#keyDigest}. */
+    public void checkKeysWith(Function<LogRecord, Optional<AppendOutcome>> answers) {
+        keyedAnswers = answers;
     }
 
     public Lsn applied() {
@@ -141,7 +147,7 @@ public final class BatchSequencer {
         }
         Optional<AppendOutcome> known = sessions.admit(record, clusterTimeMillis);
         if (known.isEmpty() && record.isConditional()) { // A retry keeps its answer after the epoch has ended.
-            known = unmetCondition(record, epoch);
+            known = keyedAnswers.apply(record).or(() -> unmetCondition(record, epoch));
         }
         return known.isPresent() ? known.get() : applyNew(record, epoch, application, placed);
     }

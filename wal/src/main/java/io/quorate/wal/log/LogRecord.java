@@ -15,12 +15,13 @@ import java.util.UUID;
  *      4    4  CRC32C of bytes 8 to length
  *      8    1  version, 1
  *      9    1  kind ({@link EntryKind})
- *     10    2  flags: 0 for none, 1 for a fence, 2 for a timer; other values are refused
+ *     10    2  flags: 1 for a fence, 4 for an idempotency key, their sum, 0, or 2 for a timer; other values are refused
  *     12    4  window: sequence - lowWater, unsigned
  *     16    8  writer, 0 for none
  *     24    8  sequence, from 1 with a writer, 0 without
  *     32   28  only with a fence: 16 bytes group, u32 timeline, u64 epoch
  *     32   16  only with a timer: u64 due time, u64 serial number
+ *      .   16  only with an idempotency key: its digest
  *      .    .  payload
  * </pre>
  *
@@ -42,6 +43,7 @@ public final class LogRecord {
     private static final int FLAGS_AT = 11;
     private static final int FENCED = 1;
     private static final int TIMER = 2;
+    private static final int KEYED = 4;
     private static final int TIMER_BYTES = 16;
 
     private final Bytes encoded;
@@ -140,10 +142,11 @@ public final class LogRecord {
         int versionKindFlags = bytes.intAt(offset + 8);
         int flags = versionKindFlags & 0xffff;
         boolean isUsers = (versionKindFlags >>> 16 & 0xff) == EntryKind.USER.code();
-        if (versionKindFlags >>> 24 != VERSION || flags > (isUsers ? TIMER : 0)) {
+        boolean knownFlags = flags == 0 || isUsers && (flags == TIMER || (flags & ~(FENCED | KEYED)) == 0);
+        if (versionKindFlags >>> 24 != VERSION || !knownFlags) {
             throw new CorruptFormatException("record at byte " + offset + ": version " + (versionKindFlags >>> 24)
                     + ", flags " + flags + "; this build knows version " + VERSION
-                    + ", with flags up to 2 for an application's command");
+                    + ", with flags 1, 2, 4 or 5 for an application's command");
         }
         if (length < payloadAt(flags)) {
             throw new CorruptFormatException(
@@ -204,6 +207,8 @@ public final class LogRecord {
         return switch (flags) {
             case FENCED -> HEADER_BYTES + FENCE_BYTES;
             case TIMER -> HEADER_BYTES + TIMER_BYTES;
+            case KEYED -> HEADER_BYTES + IdempotencyKey.DIGEST_BYTES;
+            case FENCED | KEYED -> HEADER_BYTES + FENCE_BYTES + IdempotencyKey.DIGEST_BYTES;
             default -> HEADER_BYTES;
         };
     }
@@ -215,12 +220,13 @@ public final class LogRecord {
                 .putLong(token.group().getLeastSignificantBits())
                 .putInt(token.timeline())
                 .putLong(token.epoch());
-        return withCondition(FENCED, Bytes.wrap(fence.array()));
+        LogRecord fenced = withCondition(FENCED, Bytes.wrap(fence.array()));
+        return keyDigest().map(fenced::withKeyDigest).orElse(fenced);
     }
 
     /** Returns the token of {@link #fencedBy}, if any. */
     public Optional<FencingToken> fence() {
-        if (encoded.at(FLAGS_AT) != FENCED) {
+        if ((encoded.at(FLAGS_AT) & FENCED) == 0) {
             return Optional.empty();
         }
         UUID group = new UUID(encoded.longAt(HEADER_BYTES), encoded.longAt(HEADER_BYTES + 8));
@@ -241,7 +247,29 @@ public final class LogRecord {
         return encoded.at(FLAGS_AT) == TIMER ? Optional.of(encoded.slice(HEADER_BYTES, TIMER_BYTES)) : Optional.empty();
     }
 
-    /** Returns true if it has a {@link #fence} or a {@link #timer}. */
+    /** Returns this command, with its fence, as a record that becomes an entry only if the shard does not know the key. */
+    public LogRecord keyedBy(IdempotencyKey key) {
+        return withKeyDigest(key.digest());
+    }
+
+    private LogRecord withKeyDigest(Bytes digest) {
+        int fenced = encoded.at(FLAGS_AT) & FENCED;
+        Bytes fence = encoded.slice(HEADER_BYTES, payloadAt(fenced) - HEADER_BYTES);
+        ByteBuffer both = ByteBuffer.allocate(fence.length() + digest.length())
+                .put(fence.buffer())
+                .put(digest.buffer());
+        return withCondition(fenced | KEYED, Bytes.wrap(both.array()));
+    }
+
+    /** Returns the digest of the key of {@link #keyedBy}, if any. */
+    public Optional<Bytes> keyDigest() {
+        int flags = encoded.at(FLAGS_AT);
+        return (flags & KEYED) == 0
+                ? Optional.empty()
+                : Optional.of(encoded.slice(payloadAt(flags & FENCED), IdempotencyKey.DIGEST_BYTES));
+    }
+
+    /** Returns true if it has a {@link #fence}, a {@link #timer} or a {@link #keyDigest}. */
     public boolean isConditional() {
         return encoded.at(FLAGS_AT) != 0;
     }

@@ -39,7 +39,11 @@ public enum RejectReason {
     /** The leadership of a fenced append has ended, or what was shipped is of an earlier epoch than one that the standby knows of. */
     STALE_EPOCH(18, false),
     /** The caller lacks the role that the request needs. */
-    PERMISSION_DENIED(19, false);
+    PERMISSION_DENIED(19, false),
+    /** The shard knows the append's idempotency key from another command. */
+    IDEMPOTENCY_KEY_REUSED(20, false),
+    /** The shard has no room for a new idempotency key until earlier ones are old enough to be dropped. */
+    TOO_MANY_IDEMPOTENCY_KEYS(21, true);
 
     private final int code;
     private final boolean retryable;

@@ -34,7 +34,7 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** From this feature level on a shard may have a guard, with which an arbiter fences a primary and holds back its standby. */
     public static final int FAILOVER = 8;
 
-    /** From this feature level on a shard may have timers, fenced appends, and an application that keeps its own state. */
+    /** From this feature level on a shard may have timers, fenced appends, idempotency keys, and an application that keeps its own state. */
     public static final int EMBEDDING = 9;
 
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */

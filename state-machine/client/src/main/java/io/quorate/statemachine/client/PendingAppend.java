@@ -1,10 +1,10 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.Append;
+import io.quorate.statemachine.client.core.AppendConditions;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
-import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.WriteConcern;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 final class PendingAppend extends Append {
     private final CompletableFuture<AppendOutcome> future = new CompletableFuture<>();
 
-    PendingAppend(Bytes command, Optional<WriteConcern> concern, Optional<FencingToken> fence, long deadlineNanos) {
-        super(EntryKind.USER, command, concern, fence, deadlineNanos);
+    PendingAppend(Bytes command, Optional<WriteConcern> concern, AppendConditions conditions, long deadlineNanos) {
+        super(EntryKind.USER, command, concern, conditions, deadlineNanos);
     }
 
     CompletableFuture<AppendOutcome> future() {

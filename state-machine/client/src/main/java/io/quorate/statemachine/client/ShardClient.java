@@ -6,6 +6,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.FencingToken;
+import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -22,7 +23,7 @@ import java.util.concurrent.ExecutionException;
  * what a caller appends again is another append, and a client that was made anew, after a restart of its process for example, has
  * another session. Whoever repeats what ended as {@code Indeterminate}, or what it does not remember to have sent, needs commands for
  * which that is harmless: they set a value, or are done on a condition only that the first of them ends (a compare-and-set), or carry
- * an id of their own that the application keeps.
+ * an {@linkplain #idempotent idempotency key}.
  *
  * <p>Appends of one thread are logged in the order in which it made them, as long as none is refused and sent again; an
  * {@link OrderedWriter} keeps the order then too.
@@ -49,6 +50,18 @@ public interface ShardClient {
      */
     default ShardClient fenced(FencingToken token) {
         throw new UnsupportedOperationException("only a handle from QuorateClient.shard can be fenced");
+    }
+
+    /**
+     * Returns a handle for one append that any client may repeat, also after a restart. A repeat changes nothing, and gets the first LSN
+     * and result, even if that was a refusal. Another command under the key ends as {@code Rejected(IDEMPOTENCY_KEY_REUSED)}. A {@code
+     * Rejected} repeat says nothing about earlier attempts.
+     *
+     * <p>The shard keeps a key for 24 hours of cluster time. Once keys and results fill 512 MiB, it drops the oldest earlier, but none
+     * within ten minutes. Concern ONE counts as MAJORITY. The shard needs Raft or Paxos, and feature level 9.
+     */
+    default ShardClient idempotent(IdempotencyKey key) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not support idempotency keys");
     }
 
     /** Appends with the shard's default concern and the client's default timeout. */

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.Append;
+import io.quorate.statemachine.client.core.AppendConditions;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.ShardAction;
 import io.quorate.statemachine.client.core.ShardCore;
@@ -11,6 +12,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.FencingToken;
+import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -20,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -71,24 +72,29 @@ final class ShardHandle implements ShardClient {
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
-        return submit(command, Optional.empty(), Optional.empty(), timeout);
+        return submit(command, Optional.empty(), AppendConditions.NONE, timeout);
     }
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
-        return submit(command, Optional.of(concern), Optional.empty(), timeout);
+        return submit(command, Optional.of(concern), AppendConditions.NONE, timeout);
     }
 
     @Override
     public ShardClient fenced(FencingToken token) {
-        return new FencedShard(this, loop, Objects.requireNonNull(token, "token"));
+        return new ConditionalShard(this, loop, AppendConditions.NONE.with(token));
+    }
+
+    @Override
+    public ShardClient idempotent(IdempotencyKey key) {
+        return new ConditionalShard(this, loop, AppendConditions.NONE.with(key));
     }
 
     CompletableFuture<AppendOutcome> submit(
-            Bytes command, Optional<WriteConcern> concern, Optional<FencingToken> fence, Duration timeout) {
+            Bytes command, Optional<WriteConcern> concern, AppendConditions conditions, Duration timeout) {
         long deadlineNanos =
                 System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
-        PendingAppend append = new PendingAppend(command, concern, fence, deadlineNanos);
+        PendingAppend append = new PendingAppend(command, concern, conditions, deadlineNanos);
         int bytes = append.length();
         Optional<Rejected> refusal = admit(bytes, LogRecord.MAX_BYTES, deadlineNanos);
         if (refusal.isPresent()) {
@@ -279,15 +285,15 @@ final class ShardHandle implements ShardClient {
                             RejectReason.TOO_LARGE,
                             "node " + send.address() + " takes records of " + max + " bytes at most"));
         }
-        if (!connection.knowsFences() && fit.stream().anyMatch(Append::isFenced)) {
+        if (!connection.knowsFences() && fit.stream().anyMatch(Append::isConditional)) {
             fit = reject(
                     send.address(),
                     fit,
-                    Append::isFenced,
+                    Append::isConditional,
                     new Rejected(
                             RejectReason.INVALID,
-                            "node " + send.address()
-                                    + " is too old for fenced appends; upgrade all nodes, and run 'quorate shards upgrade'"));
+                            "node " + send.address() + " is too old for fenced appends and idempotency keys;"
+                                    + " upgrade all nodes, and run 'quorate shards upgrade'"));
         }
         if (!fit.isEmpty()) {
             connection.send(this, fit, loop.now());

@@ -9,6 +9,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -19,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The shard of one key, whichever that is at the time. */
-record RoutedShard(Router router, Bytes key) implements ShardClient {
+record RoutedShard(Router router, Bytes key, Optional<IdempotencyKey> idempotencyKey) implements ShardClient {
     private static final long SHORTEST_NANOS = 1_000_000;
 
     /** A request to one shard or another. */
@@ -32,6 +33,15 @@ record RoutedShard(Router router, Bytes key) implements ShardClient {
         Duration left() {
             return Duration.ofNanos(Math.max(SHORTEST_NANOS, deadlineNanos - System.nanoTime()));
         }
+    }
+
+    RoutedShard(Router router, Bytes key) {
+        this(router, key, Optional.empty());
+    }
+
+    @Override
+    public ShardClient idempotent(IdempotencyKey other) {
+        return new RoutedShard(router, key, Optional.of(other));
     }
 
     /** @throws ReadUnavailableException if no shard holds the key */
@@ -59,7 +69,8 @@ record RoutedShard(Router router, Bytes key) implements ShardClient {
         return begin(new Request<>(
                         command.length(),
                         System.nanoTime() + timeout.toNanos(),
-                        send,
+                        (shard, left) ->
+                                send.to(idempotencyKey.map(shard::idempotent).orElse(shard), left),
                         outcome -> outcome instanceof Rejected rejected
                                 ? Optional.of(rejected.reason())
                                 : Optional.empty()))

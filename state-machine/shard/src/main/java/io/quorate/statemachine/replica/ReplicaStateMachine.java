@@ -62,6 +62,7 @@ public final class ReplicaStateMachine {
     private Lsn lastSkipped;
     private StoredOutcomes entryOutcomes;
     private StoredTimers timers;
+    private StoredAnswers answers;
     private BiConsumer<LogEntry, ApplyResult> results = (entry, result) -> {};
     private Optional<StoredChain> chain = Optional.empty();
 
@@ -105,6 +106,8 @@ public final class ReplicaStateMachine {
         sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
         timers = new StoredTimers(store, system);
         sequencer.checkTimersWith(timers::isPending);
+        answers = new StoredAnswers(store, system);
+        sequencer.checkKeysWith(record -> answers.admit(record, sequencer.clusterTimeMillis()));
         begin();
     }
 
@@ -117,6 +120,7 @@ public final class ReplicaStateMachine {
                         .current()
                         .applyVersion());
         timers.begin(batch);
+        answers.begin(batch);
         transaction.useTimers(timers);
     }
 
@@ -127,6 +131,11 @@ public final class ReplicaStateMachine {
 
     public StoredTimers.Summary timers() {
         return timers.summary();
+    }
+
+    /** Returns what the idempotency keys and their results count towards their limit. */
+    public long idempotencyBytes() {
+        return answers.bytes();
     }
 
     /** Keeps checksums of the log in the state. Must be called before the first batch, and only if the indices are an engine's. */
@@ -308,6 +317,7 @@ public final class ReplicaStateMachine {
     private ApplyResult applyAndReport(LogEntry entry) {
         timers.consume(entry);
         ApplyResult result = applyEntry(entry);
+        answers.applied(entry, result);
         results.accept(entry, result);
         return result;
     }
@@ -364,6 +374,7 @@ public final class ReplicaStateMachine {
         }
         StoredSessions.drain(sessions, batch);
         timers.drain(batch);
+        answers.drain();
         StoredSystem.drain(system, batch);
         entryOutcomes.drain(position.lsn(), system.slots().need(), batch);
         chain.ifPresent(kept -> kept.drain(position.index(), batch));

@@ -45,6 +45,7 @@ public final class StoreEntryApplier implements EntryApplier {
     private final WriterSessions sessions;
     private final SystemState system;
     private final StoredTimers timers;
+    private final StoredAnswers answers;
     private final BatchSequencer sequencer;
     private Position position;
     private Throwable failure;
@@ -68,6 +69,7 @@ public final class StoreEntryApplier implements EntryApplier {
         this.sessions = StoredSessions.load(store, limits);
         this.system = StoredSystem.load(store, application, LogBeginning.of(first));
         this.timers = new StoredTimers(store, system);
+        this.answers = new StoredAnswers(store, system);
         this.sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
     }
 
@@ -112,6 +114,7 @@ public final class StoreEntryApplier implements EntryApplier {
                         .current()
                         .applyVersion());
         timers.begin(batch);
+        answers.begin(batch);
         transaction.useTimers(timers);
         List<ApplyResult> results = new ArrayList<>(fresh.size());
         for (LogEntry entry : fresh) {
@@ -120,6 +123,7 @@ public final class StoreEntryApplier implements EntryApplier {
         }
         StoredSessions.drain(sessions, batch);
         timers.drain(batch);
+        answers.drain();
         StoredSystem.drain(system, batch);
         batch.put(Keyspace.SYSTEM, CHECKSUMS_KEY, gate.encodeLatest(STORED_CHECKSUMS));
         Position reached =
@@ -141,6 +145,7 @@ public final class StoreEntryApplier implements EntryApplier {
         if (result.refused()) {
             transaction.rollback();
         }
+        answers.applied(entry, result);
         return result;
     }
 }

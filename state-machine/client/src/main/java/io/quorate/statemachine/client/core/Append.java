@@ -5,7 +5,6 @@ import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
-import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
@@ -27,7 +26,7 @@ public class Append {
     private final Optional<WriteConcern> concern;
 
     private final long deadlineNanos;
-    private final Optional<FencingToken> fence;
+    private final AppendConditions conditions;
 
     /** Its place among all appends of the writer. */
     private long order;
@@ -64,17 +63,16 @@ public class Append {
 
     /** @param concern empty for the shard's default: MAJORITY, or ONE if the shard is multi-master */
     public Append(EntryKind kind, Bytes command, Optional<WriteConcern> concern, long deadlineNanos) {
-        this(kind, command, concern, Optional.empty(), deadlineNanos);
+        this(kind, command, concern, AppendConditions.NONE, deadlineNanos);
     }
 
-    /** @param fence the leadership during which it may take effect; empty for any */
     public Append(
             EntryKind kind,
             Bytes command,
             Optional<WriteConcern> concern,
-            Optional<FencingToken> fence,
+            AppendConditions conditions,
             long deadlineNanos) {
-        this.fence = fence;
+        this.conditions = conditions;
         this.kind = Objects.requireNonNull(kind, "kind");
         this.command = Objects.requireNonNull(command, "command");
         this.concern = Objects.requireNonNull(concern, "concern");
@@ -95,11 +93,11 @@ public class Append {
 
     /** Bytes that it takes on the wire. */
     public final int length() {
-        return LogRecord.HEADER_BYTES + (isFenced() ? LogRecord.FENCE_BYTES : 0) + command.length();
+        return LogRecord.HEADER_BYTES + conditions.length() + command.length();
     }
 
-    public final boolean isFenced() {
-        return fence.isPresent();
+    public final boolean isConditional() {
+        return conditions.length() > 0;
     }
 
     /** The encoded record; only between the first sending and the outcome. */
@@ -149,8 +147,8 @@ public class Append {
         record = sessionless
                 ? LogRecord.sessionless(kind, command)
                 : LogRecord.of(kind, writer, newSequence, lowWater, command);
-        if (isFenced()) {
-            record = record.fencedBy(fence.get());
+        if (isConditional()) {
+            record = conditions.addTo(record);
         }
     }
 

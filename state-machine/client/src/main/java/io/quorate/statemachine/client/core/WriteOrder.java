@@ -31,7 +31,7 @@ final class WriteOrder {
 
     /** Whether nothing may follow this append in its message. */
     boolean endsMessage(Append append) {
-        return strict && (append.length() > acceptedBytes || append.isFenced());
+        return strict && (append.length() > acceptedBytes || append.isConditional());
     }
 
     /** The current leader committed this append. */

@@ -198,7 +198,14 @@ final class WriterCore {
             case DEADLINE -> {
                 // The node's clock for it ran out; ours decides.
             }
-            case TOO_LARGE, WRONG_IDENTITY, INVALID, ALREADY_ACKNOWLEDGED, STANDBY, PERMISSION_DENIED -> {
+            case TOO_LARGE,
+                    WRONG_IDENTITY,
+                    INVALID,
+                    ALREADY_ACKNOWLEDGED,
+                    STANDBY,
+                    PERMISSION_DENIED,
+                    IDEMPOTENCY_KEY_REUSED,
+                    TOO_MANY_IDEMPOTENCY_KEYS -> {
                 finish(append, rejected);
                 return;
             }

@@ -72,6 +72,7 @@ public final class AppliedState {
     private volatile LsnIndex lsnIndex = new LsnIndex(Position.START);
     private volatile StateFacts facts;
     private volatile StoredTimers.Summary timers = StoredTimers.Summary.NONE;
+    private volatile long idempotencyBytes;
     /** Written before the first batch; an index that nothing above was applied here before the group was opened. */
     private long appliedBefore = -1;
 
@@ -154,6 +155,10 @@ public final class AppliedState {
 
     public StoredTimers.Summary timers() {
         return timers;
+    }
+
+    public long idempotencyBytes() {
+        return idempotencyBytes;
     }
 
     public ReplicaFeed feed() {
@@ -340,6 +345,7 @@ public final class AppliedState {
                     next.standing().problem().orElseThrow());
         }
         timers = replica.timers();
+        idempotencyBytes = replica.idempotencyBytes();
         facts = next;
         reader.copying(facts.standing().copying());
         appliedLsn.advance(replica.position().lsn().value());

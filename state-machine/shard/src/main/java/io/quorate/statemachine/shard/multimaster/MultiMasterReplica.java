@@ -152,8 +152,8 @@ public final class MultiMasterReplica implements HostedShard {
                     new Rejected(RejectReason.UNAVAILABLE, "shard " + descriptor.shard() + " is closing on this node"));
         }
         if (record.isConditional()) {
-            return Optional.of(
-                    new Rejected(RejectReason.INVALID, lacks("fenced appends", "use a Raft or Paxos shard")));
+            String what = record.keyDigest().isPresent() ? "idempotency keys" : "fenced appends";
+            return Optional.of(new Rejected(RejectReason.INVALID, lacks(what, "use a Raft or Paxos shard")));
         }
         if (record.kind() != EntryKind.USER || record.writer() != 0) {
             return Optional.of(new Rejected(RejectReason.INVALID, lacks("writer sessions", "use a newer client")));

@@ -69,6 +69,7 @@ public final class ShardAppends {
         shard.metrics().gauge("batcher.queued.records", batcher::queued);
         shard.metrics().gauge("batcher.queued.bytes", batcher::queuedBytes);
         shard.metrics().gauge("batcher.in_flight", batcher::inFlight);
+        shard.metrics().gauge("idempotency.bytes", () -> shard.state().idempotencyBytes());
     }
 
     public LeaseGate lease() {
@@ -107,8 +108,9 @@ public final class ShardAppends {
         // A new shard has a leader shortly before its level is raised, so the client must try again.
         boolean isNew = shard.state().facts().versions().featureLevel() == 1;
         return record.fence()
-                .flatMap(token ->
-                        new SystemAppends(shard.state(), this).objection(VersionSupport.EMBEDDING, "fenced appends"))
+                .map(token -> "fenced appends")
+                .or(() -> record.keyDigest().map(key -> "idempotency keys"))
+                .flatMap(what -> new SystemAppends(shard.state(), this).objection(VersionSupport.EMBEDDING, what))
                 .map(why -> isNew ? new Rejected(RejectReason.UNAVAILABLE, why.message()) : why);
     }
 
@@ -268,8 +270,8 @@ public final class ShardAppends {
     }
 
     /**
-     * A standby's clock may be far ahead of its primary's cluster time, and would fire timers early after a promotion. The first timer may
-     * be among the entries that are applied just before the promotion.
+     * A standby's clock may be far ahead of its primary's cluster time, and would fire timers and expire idempotency keys early after a
+     * promotion. The first of them may be among the entries that are applied just before the promotion.
      */
     private boolean mustFollowPrimaryTime(List<LogRecord> records) {
         if (!shard.state().facts().standing().standby()) {
@@ -277,6 +279,7 @@ public final class ShardAppends {
         }
         boolean followsEntries = records.size() > 1 || batcher.inFlight() > 0;
         return shard.state().timers().pending() > 0
+                || shard.state().idempotencyBytes() > 0
                 || followsEntries && records.stream().anyMatch(record -> record.kind() == EntryKind.PROMOTE);
     }
 

@@ -1,18 +1,20 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.client.core.AppendConditions;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.FencingToken;
+import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A view of a handle that adds a token to each append, in the same writer session. */
-record FencedShard(ShardHandle shard, ClientLoop loop, FencingToken token) implements ShardClient {
+/** A view of a handle that adds conditions to each append, in the same writer session. */
+record ConditionalShard(ShardHandle shard, ClientLoop loop, AppendConditions conditions) implements ShardClient {
     @Override
     public ShardId id() {
         return shard.id();
@@ -25,12 +27,17 @@ record FencedShard(ShardHandle shard, ClientLoop loop, FencingToken token) imple
 
     @Override
     public ShardClient fenced(FencingToken other) {
-        return shard.fenced(other);
+        return new ConditionalShard(shard, loop, conditions.with(other));
+    }
+
+    @Override
+    public ShardClient idempotent(IdempotencyKey key) {
+        return new ConditionalShard(shard, loop, conditions.with(key));
     }
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
-        return shard.submit(command, Optional.of(concern), Optional.of(token), timeout);
+        return shard.submit(command, Optional.of(concern), conditions, timeout);
     }
 
     @Override

@@ -1,0 +1,226 @@
+package io.quorate.statemachine.replica;
+
+import io.quorate.statemachine.store.BatchTransaction;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.apply.SystemState;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The answers to appends with an idempotency key, as rows of {@link Keyspace#SYSTEM}, so that every copy of the state has them and they
+ * take no heap:
+ *
+ * <pre>
+ * key                           value, big-endian
+ * "answers1"                    u64 oldest serial number, u64 next serial number, u64 counted bytes
+ * "answers1/k", key digest      u64 serial number
+ * "answers1/s", u64 serial      u64 cluster time, u64 LSN, key digest, command digest, u8 refused, result
+ * </pre>
+ *
+ * <p>The digit is the format's version. The limits decide what is applied, so they belong to feature level 9 and are not settings. After
+ * each entry the rows depend only on the entries so far, so a standby has those of its primary. An instance is owned by the thread that
+ * applies.
+ */
+final class StoredAnswers {
+    /** A key is unknown after this time. */
+    private static final long LONGEST_MILLIS = Duration.ofHours(24).toMillis();
+
+    /** No key is dropped earlier. A full shard rejects new keys instead. */
+    private static final long SHORTEST_MILLIS = Duration.ofMinutes(10).toMillis();
+
+    /** The last answer may exceed this limit. */
+    private static final long MAX_BYTES = 512L << 20;
+
+    /** What a key counts beside its result. */
+    private static final int KEY_BYTES = 128;
+
+    /** Bounds the work of one entry after an idle day. */
+    private static final int EXPIRED_PER_ENTRY = 2;
+
+    private static final Bytes COUNTS = Bytes.utf8("answers1");
+    private static final Bytes BY_KEY = Bytes.utf8("answers1/k");
+    private static final Bytes BY_SERIAL = Bytes.utf8("answers1/s");
+
+    private record Answer(long timeMillis, Lsn lsn, Bytes key, Bytes command, ApplyResult result) {
+        long bytes() {
+            return KEY_BYTES + (long) result.value().length();
+        }
+
+        Bytes encode() {
+            return new Encoder((int) bytes())
+                    .u64(timeMillis)
+                    .u64(lsn.value())
+                    .raw(key)
+                    .raw(command)
+                    .flag(result.refused())
+                    .raw(result.value())
+                    .toBytes();
+        }
+
+        static Answer decode(Bytes row) {
+            Decoder in = new Decoder("answer to an idempotency key", row);
+            return new Answer(
+                    in.u64(),
+                    new Lsn(in.u64()),
+                    in.raw(IdempotencyKey.DIGEST_BYTES),
+                    in.raw(IdempotencyKey.DIGEST_BYTES),
+                    new ApplyResult(in.flag(), in.rest()));
+        }
+    }
+
+    private final StateStore store;
+    private final long maxBytes;
+    private StateBatch batch;
+    private long oldest;
+    private long next;
+    private long bytes;
+    private boolean changed;
+
+    /** Invariant: no answer is older. It spares entries a read while nothing can be dropped. */
+    private long oldestMillis;
+
+    StoredAnswers(StateStore store, SystemState system) {
+        this(store, system.followed().isCopying(), MAX_BYTES);
+    }
+
+    /** @param partial true while the store holds only part of a primary's state */
+    StoredAnswers(StateStore store, boolean partial, long maxBytes) {
+        this.store = store;
+        this.maxBytes = maxBytes;
+        store.view(Keyspace.SYSTEM).get(COUNTS).filter(counts -> !partial).ifPresent(counts -> {
+            oldest = counts.longAt(0);
+            next = counts.longAt(Long.BYTES);
+            bytes = counts.longAt(2 * Long.BYTES);
+        });
+    }
+
+    /** Starts a batch. The store must hold the previous one. */
+    void begin(StateBatch following) {
+        batch = following;
+    }
+
+    void drain() {
+        if (changed) {
+            batch.put(
+                    Keyspace.SYSTEM,
+                    COUNTS,
+                    new Encoder().u64(oldest).u64(next).u64(bytes).toBytes());
+            changed = false;
+        }
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** Returns the outcome of a record whose key is known or has no room; empty if the record is to be applied. */
+    Optional<AppendOutcome> admit(LogRecord record, long nowMillis) {
+        if (record.keyDigest().isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Answer> first = record.keyDigest()
+                .flatMap(this::serialOf)
+                .map(this::answer)
+                .filter(answer -> nowMillis - answer.timeMillis() < LONGEST_MILLIS);
+        if (first.isPresent()) {
+            return first.map(answer -> answer.command().equals(IdempotencyKey.digestOf(record.payload()))
+                    ? new Committed(answer.lsn(), answer.result())
+                    : new Rejected(
+                            RejectReason.IDEMPOTENCY_KEY_REUSED,
+                            "the idempotency key was used for a different write, at LSN " + answer.lsn()));
+        }
+        return makeRoom(nowMillis)
+                ? Optional.empty()
+                : Optional.of(new Rejected(
+                        RejectReason.TOO_MANY_IDEMPOTENCY_KEYS,
+                        "the idempotency keys of the last ten minutes and their results fill the shard's limit of "
+                                + maxBytes + " bytes; try again later"));
+    }
+
+    /** Drops old answers, and stores that of the entry if it has a key. */
+    void applied(LogEntry entry, ApplyResult result) {
+        long now = entry.timestampMillis();
+        makeRoom(now);
+        for (int i = 0; i < EXPIRED_PER_ENTRY; i++) {
+            dropOldest(now - LONGEST_MILLIS);
+        }
+        Optional<Bytes> key = entry.record().keyDigest();
+        if (key.isPresent()) {
+            Answer answer = new Answer(now, entry.lsn(), key.get(), IdempotencyKey.digestOf(entry.payload()), result);
+            batch.put(
+                    Keyspace.SYSTEM,
+                    byKey(key.get()),
+                    new Encoder(Long.BYTES).u64(next).toBytes());
+            batch.put(Keyspace.SYSTEM, bySerial(next++), answer.encode());
+            bytes += answer.bytes();
+            changed = true;
+        }
+    }
+
+    private boolean makeRoom(long nowMillis) {
+        while (bytes >= maxBytes) {
+            if (!dropOldest(nowMillis - SHORTEST_MILLIS)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Drops the oldest answer unless it was given after a time. */
+    private boolean dropOldest(long upToMillis) {
+        if (oldest == next || oldestMillis > upToMillis) {
+            return false;
+        }
+        Answer answer = answer(oldest);
+        oldestMillis = answer.timeMillis();
+        if (oldestMillis > upToMillis) {
+            return false;
+        }
+        if (serialOf(answer.key()).equals(Optional.of(oldest))) { // An expired key may be in use again.
+            batch.delete(Keyspace.SYSTEM, byKey(answer.key()));
+        }
+        batch.delete(Keyspace.SYSTEM, bySerial(oldest++));
+        bytes -= answer.bytes();
+        changed = true;
+        return true;
+    }
+
+    private Optional<Long> serialOf(Bytes key) {
+        return row(byKey(key)).map(serial -> serial.longAt(0));
+    }
+
+    private Answer answer(long serial) {
+        return Answer.decode(row(bySerial(serial))
+                .orElseThrow(() -> new IllegalStateException(
+                        "answer " + serial + " of " + oldest + " to " + next + " is missing")));
+    }
+
+    private Optional<Bytes> row(Bytes key) {
+        return new BatchTransaction(store.view(Keyspace.SYSTEM), batch, Keyspace.SYSTEM).get(key);
+    }
+
+    private static Bytes byKey(Bytes key) {
+        return new Encoder(BY_KEY.length() + key.length()).raw(BY_KEY).raw(key).toBytes();
+    }
+
+    private static Bytes bySerial(long serial) {
+        return new Encoder(BY_SERIAL.length() + Long.BYTES)
+                .raw(BY_SERIAL)
+                .u64(serial)
+                .toBytes();
+    }
+}

@@ -1,0 +1,110 @@
+package io.quorate.statemachine.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.tests.kit.MemoryStateStores;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The limits of idempotency keys, with room for four. */
+class StoredAnswersTest {
+    private static final long TEN_MINUTES = 600_000;
+    private static final long DAY = 86_400_000;
+
+    private StateStore store;
+    private long lsn;
+
+    @BeforeEach
+    void open(@TempDir Path directory) {
+        store = new MemoryStateStores().open(directory, Optional.empty());
+    }
+
+    /** Applies a record as a replica that has just been opened does, and returns its LSN or the reason for its rejection. */
+    private Object append(String key, long now, int resultBytes) {
+        StoredAnswers answers = new StoredAnswers(store, false, 512);
+        StateBatch batch = new StateBatch();
+        answers.begin(batch);
+        LogRecord plain = LogRecord.sessionless(EntryKind.USER, Bytes.EMPTY);
+        LogRecord record = key.isEmpty() ? plain : plain.keyedBy(new IdempotencyKey(key));
+        AppendOutcome outcome = answers.admit(record, now).orElseGet(() -> {
+            ApplyResult result = ApplyResult.of(Bytes.wrap(new byte[resultBytes]));
+            answers.applied(new LogEntry(new Lsn(++lsn), 1, now, record), result);
+            return new Committed(new Lsn(lsn), result);
+        });
+        answers.drain();
+        store.write(batch, new Position(new Lsn(lsn), 1, store.position().index() + 1, now));
+        return outcome instanceof Committed committed
+                ? (Object) committed.lsn().value()
+                : ((Rejected) outcome).reason();
+    }
+
+    private List<String> rows() {
+        List<String> rows = new ArrayList<>();
+        HexFormat hex = HexFormat.of();
+        store.view(Keyspace.SYSTEM)
+                .scan(
+                        Bytes.EMPTY,
+                        Optional.empty(),
+                        (key, value) -> rows.add(hex.formatHex(key.toArray()) + "=" + hex.formatHex(value.toArray())));
+        return rows;
+    }
+
+    @Test
+    void theRowsStayAsTheyWereWritten() {
+        append("a", 7, 1);
+        String key = "ca978112ca1bbdcafac231b39a23dc4d";
+        assertThat(rows())
+                .containsExactly(
+                        "616e737765727331=000000000000000000000000000000010000000000000081",
+                        "616e7377657273312f6b" + key + "=0000000000000000",
+                        "616e7377657273312f730000000000000000=00000000000000070000000000000001" + key
+                                + "e3b0c44298fc1c149afbf4c8996fb9240000");
+    }
+
+    @Test
+    void aFullShardRejectsNewKeysRatherThanDropOneWithinTenMinutes() {
+        List.of("a", "b", "c", "d").forEach(key -> append(key, 0, 0));
+        assertThat(append("e", TEN_MINUTES - 1, 0)).isEqualTo(RejectReason.TOO_MANY_IDEMPOTENCY_KEYS);
+        assertThat(append("", TEN_MINUTES - 1, 0)).isEqualTo(5L);
+        assertThat(append("a", TEN_MINUTES - 1, 0)).isEqualTo(1L);
+
+        assertThat(append("e", TEN_MINUTES, 1000)).isEqualTo(6L);
+        assertThat(append("b", TEN_MINUTES, 0)).isEqualTo(2L);
+        assertThat(append("f", TEN_MINUTES, 0))
+                .as("results count too")
+                .isEqualTo(RejectReason.TOO_MANY_IDEMPOTENCY_KEYS);
+    }
+
+    @Test
+    void aKeyIsNewAfterADayAndOutlivesTheRemovalOfItsFirstAnswer() {
+        List.of("a", "b", "c").forEach(key -> append(key, 0, 0));
+        assertThat(append("c", DAY - 1, 0)).isEqualTo(3L);
+        assertThat(append("c", DAY, 0)).isEqualTo(4L);
+        append("", DAY, 0);
+        assertThat(append("c", DAY, 0)).isEqualTo(4L);
+
+        append("", 2 * DAY, 0);
+        assertThat(rows()).singleElement().asString().endsWith("0000000000000000");
+    }
+}

@@ -1,0 +1,43 @@
+package io.quorate.wal.log;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/**
+ * A writer's name for one append, with which any client can repeat it safely. All writers of a shard share one space of keys, so use a
+ * random UUID or an id of the operation that is unique in the shard.
+ *
+ * @param value 1 to 255 printable ASCII characters; case matters
+ */
+public record IdempotencyKey(String value) {
+    /** The length of {@link #digest}. */
+    public static final int DIGEST_BYTES = 16;
+
+    private static final int MAX_LENGTH = 255;
+
+    public IdempotencyKey {
+        if (value.isEmpty() || value.length() > MAX_LENGTH) {
+            throw new IllegalArgumentException(
+                    "an idempotency key has 1 to " + MAX_LENGTH + " characters, not " + value.length());
+        }
+        if (value.chars().anyMatch(c -> c < ' ' || c > '~')) {
+            throw new IllegalArgumentException("an idempotency key may have only printable ASCII characters");
+        }
+    }
+
+    /** Returns the form in which the log holds the key. */
+    public Bytes digest() {
+        return digestOf(Bytes.utf8(value));
+    }
+
+    /** Returns the first half of the SHA-256 of a key or a command. */
+    public static Bytes digestOf(Bytes bytes) {
+        try {
+            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
+            sha256.update(bytes.buffer());
+            return Bytes.wrap(sha256.digest(), 0, DIGEST_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this JVM has no SHA-256", e);
+        }
+    }
+}
