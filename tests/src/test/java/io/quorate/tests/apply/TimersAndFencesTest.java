@@ -183,7 +183,7 @@ class TimersAndFencesTest {
         assertThat(hex(KvCommand.put(KEY, KEY, TTL).encode())).isEqualTo("010400016b00000000000000ff6b");
         KvCommand transaction = KvCommand.transaction().put(KEY, KEY, TTL).build();
         assertThat(hex(transaction.encode())).isEqualTo("0103000000010400016b00000000000000ff000000016b");
-        assertThat(KvCommand.decode(transaction.encode())).isEqualTo(transaction);
+        assertThat(KvCommand.decodeWithTtl(transaction.encode())).isEqualTo(transaction);
         assertThatThrownBy(() -> KvCommand.put(KEY, KEY, Duration.ZERO)).hasMessageContaining("time to live");
     }
 
@@ -249,6 +249,12 @@ class TimersAndFencesTest {
         assertThat(((Committed) kv.commit(KvCommand.put(KEY, KEY, TTL))).result())
                 .isEqualTo(ApplyResult.refusal("key-value command of unknown kind 4 at byte 1"));
         assertThat(timerRows(kv.store)).isEmpty();
+        assertThatThrownBy(() -> KvCommand.decode(KvCommand.put(KEY, KEY, TTL).encode()))
+                .as("in another application's apply")
+                .hasMessage("key-value command of unknown kind 4 at byte 1");
+        assertThatThrownBy(() -> KvCommand.decode(
+                        KvCommand.transaction().put(KEY, KEY, TTL).build().encode()))
+                .hasMessageContaining("unknown kind 4");
     }
 
     @Test

@@ -29,7 +29,7 @@ public final class EntryText {
 
     private static String ofKv(Bytes entry) {
         try {
-            return words(KvCommand.decode(entry));
+            return words(KvCommand.decodeWithTtl(entry));
         } catch (CorruptFormatException notOurs) {
             return readable(entry); // what the application refused lies in the log, too
         }

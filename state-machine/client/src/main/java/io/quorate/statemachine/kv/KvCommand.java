@@ -112,9 +112,23 @@ public sealed interface KvCommand {
         return KvCommandCodec.encode(this);
     }
 
-    /** @throws CorruptFormatException if the bytes are no command of a known version */
+    /**
+     * Decodes the commands that every release knows, so an application's {@code apply} may call it beside older replicas.
+     *
+     * @throws CorruptFormatException if the bytes are no command of a known version, or have a time to live
+     */
     static KvCommand decode(Bytes bytes) {
-        return KvCommandCodec.decode(bytes);
+        return KvCommandCodec.decode(bytes, false);
+    }
+
+    /**
+     * Also decodes puts with a time to live, for readers of a log. In {@code apply}, call it only if {@code timers().isAvailable()}: below
+     * feature level 9, an older replica would refuse what this one accepts.
+     *
+     * @throws CorruptFormatException if the bytes are no command of a known version
+     */
+    static KvCommand decodeWithTtl(Bytes bytes) {
+        return KvCommandCodec.decode(bytes, true);
     }
 
     /** Gathers conditions and writes. Not thread-safe. */

@@ -108,10 +108,6 @@ final class KvCommandCodec {
         }
     }
 
-    static KvCommand decode(Bytes bytes) {
-        return decode(bytes, true);
-    }
-
     /** @param expiry false below feature level 9, where a time to live must be refused in the same words as by earlier builds */
     static KvCommand decode(Bytes bytes, boolean expiry) {
         return Decoder.decode("key-value command", bytes, in -> {

@@ -69,7 +69,7 @@ class KvCodecTest {
     @Property
     void answersNoiseWithAValueOrCorruptFormat(@ForAll("noise") byte[] noise) {
         Bytes bytes = Bytes.wrap(noise);
-        assertValueOrCorrupt(bytes, KvCommand::decode, KvCommand::encode);
+        assertValueOrCorrupt(bytes, KvCommand::decodeWithTtl, KvCommand::encode);
         assertValueOrCorrupt(bytes, KvQuery::decode, KvQuery::encode);
         assertValueOrCorrupt(bytes, KvResult::decode, KvResult::encode);
     }

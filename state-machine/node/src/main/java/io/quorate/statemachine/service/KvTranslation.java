@@ -31,7 +31,8 @@ final class KvTranslation {
         }
         try {
             return LogRecord.sessionless(
-                    EntryKind.USER, command(KvCommand.decode(record.payload())).encode());
+                    EntryKind.USER,
+                    command(KvCommand.decodeWithTtl(record.payload())).encode());
         } catch (CorruptFormatException malformed) {
             throw new IllegalArgumentException(malformed.getMessage(), malformed);
         }

@@ -37,7 +37,7 @@ public record KvFilter(Class<? extends KvCommand.Write> operation, Bytes prefix)
     static KvCommand.Transaction transactionOf(LogEntry entry) {
         KvCommand command;
         try {
-            command = KvCommand.decode(entry.payload());
+            command = KvCommand.decodeWithTtl(entry.payload());
         } catch (CorruptFormatException e) {
             return KvCommand.transaction().build(); // the application refused it
         }

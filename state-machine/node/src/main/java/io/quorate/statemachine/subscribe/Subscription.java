@@ -1,7 +1,9 @@
 package io.quorate.statemachine.subscribe;
 
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
+import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.ops.OlderReaders;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogEntry;
@@ -10,13 +12,14 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
  * Reads a shard's log from a replication slot on, for one {@link Subscriber}. It leaves out entries that had no effect: those that were
  * skipped or refused, and those whose conditions did not hold (see {@link io.quorate.statemachine.app.Application#tookEffect}). If an
  * earlier build applied an entry, its outcome is not known, and it is delivered unless it was skipped. {@link #withOutcomes} delivers
- * all entries instead. Blocking; not thread-safe.
+ * all entries instead, and only it keeps the time to live of a {@code kv} put. Blocking; not thread-safe.
  */
 public final class Subscription {
     private static final Duration WAIT = Duration.ofSeconds(1);
@@ -47,7 +50,12 @@ public final class Subscription {
      */
     public Subscription(
             ClusterAdmin publisher, ShardId shard, String slot, Predicate<LogEntry> filter, Subscriber subscriber) {
-        this(publisher, shard, slot, new Effective(filter, subscriber));
+        this(
+                publisher,
+                shard,
+                slot,
+                new Effective(
+                        filter, subscriber, publisher.find(shard).application().equals(KvApplication.NAME)));
     }
 
     /**
@@ -61,7 +69,15 @@ public final class Subscription {
     }
 
     /** Passes on the wanted entries, except those that are known to have had no effect. */
-    private record Effective(Predicate<LogEntry> filter, Subscriber subscriber) implements AuditSubscriber {
+    record Effective(Predicate<LogEntry> filter, Subscriber subscriber, boolean isKv) implements AuditSubscriber {
+        /** An outcome is unknown only below feature level 9, where every replica refuses a time to live. */
+        private static Optional<LogEntry> plain(AuditedEntry audited) {
+            Optional<LogEntry> plain = audited.entry().map(OlderReaders::withPlainPuts);
+            return audited.outcome() == AuditedEntry.Outcome.UNKNOWN && !plain.equals(audited.entry())
+                    ? Optional.empty()
+                    : plain;
+        }
+
         @Override
         public Lsn position() {
             return subscriber.position();
@@ -72,7 +88,7 @@ public final class Subscription {
             subscriber.take(
                     entries.stream()
                             .filter(each -> each.outcome() != AuditedEntry.Outcome.NO_EFFECT)
-                            .flatMap(each -> each.entry().stream())
+                            .flatMap(each -> (isKv ? plain(each) : each.entry()).stream())
                             .filter(filter)
                             .toList(),
                     upTo);

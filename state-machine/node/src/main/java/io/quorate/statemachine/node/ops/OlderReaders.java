@@ -5,6 +5,7 @@ import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.WriterId;
 
@@ -12,13 +13,26 @@ import io.quorate.wal.log.WriterId;
  * Translates entries for subscribers and mirrors that do not know feature level 9. They would stop at a record with a condition, and
  * silently leave out a put with a time to live. They need neither: the condition held, and the expiry is an entry of its own.
  */
-final class OlderReaders {
+public final class OlderReaders {
     private OlderReaders() {}
 
     static LogRecord readable(LogRecord record, HostedShard shard) {
         Bytes payload = shard.descriptor().application().equals(KvApplication.NAME)
                 ? withoutTtl(record.payload())
                 : record.payload();
+        return withPayload(record, payload);
+    }
+
+    /** Returns an entry of a {@code kv} shard as {@link KvCommand#decode} reads it. One without a time to live stays as it is. */
+    public static LogEntry withPlainPuts(LogEntry entry) {
+        Bytes payload = withoutTtl(entry.payload());
+        return payload.equals(entry.payload())
+                ? entry
+                : new LogEntry(
+                        entry.lsn(), entry.epoch(), entry.timestampMillis(), withPayload(entry.record(), payload));
+    }
+
+    private static LogRecord withPayload(LogRecord record, Bytes payload) {
         return LogRecord.of(
                 record.kind(), new WriterId(record.writer()), record.sequence(), record.lowWater(), payload);
     }
@@ -26,7 +40,7 @@ final class OlderReaders {
     private static Bytes withoutTtl(Bytes payload) {
         KvCommand command;
         try {
-            command = KvCommand.decode(payload);
+            command = KvCommand.decodeWithTtl(payload);
         } catch (CorruptFormatException refusedByTheApplication) {
             return payload;
         }
