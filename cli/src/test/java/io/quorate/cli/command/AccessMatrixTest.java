@@ -84,7 +84,7 @@ class AccessMatrixTest {
 
     private static final Map<String, AccessRole> OPERATIONS = table(Map.of(
             AccessRole.READER, """
-            hello status members health query log.tail log.outcomes nodes.list routes.list shards.list skips.list slots.list
+            hello status members health query log.tail log.changes log.outcomes nodes.list routes.list shards.list skips.list slots.list
             versions.survey failover.status failover.plan failover.history arbiter.status""",
             AccessRole.OPERATOR, """
             digest checkpoint versions.raise slots.change objects.list objects.change archive.check engine.check
@@ -219,7 +219,7 @@ class AccessMatrixTest {
 
     @Test
     void theMetadataShardAndSlotsHaveRulesOfTheirOwn() {
-        for (String operation : List.of("query", "log.tail", "log.outcomes")) {
+        for (String operation : List.of("query", "log.tail", "log.changes", "log.outcomes")) {
             assertNeeds(AccessRole.OPERATOR, operation, about("meta"));
         }
         assertNeeds(AccessRole.WRITER, "slots.change", slotChange("orders", "billing", "confirm"));

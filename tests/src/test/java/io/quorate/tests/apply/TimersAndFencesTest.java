@@ -369,7 +369,7 @@ class TimersAndFencesTest {
             StateCopy.cut(
                     state,
                     new ShippedState.Copy(7, history, new Lsn(1), 1, 0),
-                    16,
+                    24,
                     part -> standby.commit(LogRecord.sessionless(EntryKind.STATE, part.encode(Compression.LZ4)))
                             instanceof Committed);
         }

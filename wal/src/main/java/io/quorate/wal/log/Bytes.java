@@ -193,4 +193,8 @@ public final class Bytes implements Comparable<Bytes> {
         String hex = HexFormat.of().formatHex(array, offset, offset + shown);
         return hex + (shown < length ? ".." : "") + "[" + length + "]";
     }
+
+    public boolean startsWith(Bytes prefix) {
+        return length >= prefix.length && slice(0, prefix.length).equals(prefix);
+    }
 }

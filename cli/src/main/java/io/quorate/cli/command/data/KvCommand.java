@@ -70,6 +70,7 @@ import picocli.CommandLine.Parameters;
             KvCommand.Delete.class,
             KvCommand.Cas.class,
             KvCommand.Scan.class,
+            KvWatchCommand.class,
             KvExportCommand.class,
             KvLoadCommand.class
         })

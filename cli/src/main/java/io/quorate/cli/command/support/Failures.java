@@ -145,7 +145,13 @@ public final class Failures {
                     "REMOVING",
                     "NO_CLUSTER",
                     "NOT_INITIALIZED" -> changed ? ExitCode.INDETERMINATE : ExitCode.UNAVAILABLE;
-            case "UNKNOWN_SHARD", "UNKNOWN_PEER", "UNKNOWN_NODE", "UNKNOWN_REPLICA", "TRUNCATED" -> ExitCode.NOT_FOUND;
+            case "UNKNOWN_SHARD",
+                    "UNKNOWN_PEER",
+                    "UNKNOWN_NODE",
+                    "UNKNOWN_REPLICA",
+                    "TRUNCATED",
+                    "POSITION_GONE",
+                    "SHARD_REPLACED" -> ExitCode.NOT_FOUND;
             case "INDETERMINATE" -> ExitCode.INDETERMINATE;
             case "INTERRUPTED" -> changed ? ExitCode.INDETERMINATE : ExitCode.FAILED;
             case "FAILED", "METADATA_DAMAGED", "INTERNAL" -> ExitCode.FAILED;

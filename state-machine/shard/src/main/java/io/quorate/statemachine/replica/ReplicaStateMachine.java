@@ -7,6 +7,7 @@ import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.apply.BatchSequencer;
+import io.quorate.wal.apply.RecentOutcomes;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.apply.SystemState;
 import io.quorate.wal.apply.WriterSessions;
@@ -52,6 +53,8 @@ public final class ReplicaStateMachine {
     private final List<LogEntry> journaled = new ArrayList<>();
     /** Applied, and not in the store yet. */
     private final List<Gathered> gathered = new ArrayList<>();
+
+    private final RecentOutcomes recentOutcomes = new RecentOutcomes();
 
     private WriterSessions sessions;
     private SystemState system;
@@ -99,6 +102,7 @@ public final class ReplicaStateMachine {
         position = store.position();
         lastSkipped = StoredSkips.last(store);
         entryOutcomes = new StoredOutcomes(store);
+        recentOutcomes.jumpedTo(position.lsn());
         chain = chain.map(earlier -> new StoredChain(beginning.group(), store));
         system = StoredSystem.load(store, application, beginning);
         // while a state is being copied its rows may be there in part
@@ -136,6 +140,10 @@ public final class ReplicaStateMachine {
     /** Returns what the idempotency keys and their results count towards their limit. */
     public long idempotencyBytes() {
         return answers.bytes();
+    }
+
+    public RecentOutcomes recentOutcomes() {
+        return recentOutcomes;
     }
 
     /** Keeps checksums of the log in the state. Must be called before the first batch, and only if the indices are an engine's. */
@@ -327,6 +335,7 @@ public final class ReplicaStateMachine {
             StoredSkips.add(entry, batch);
             lastSkipped = entry.lsn();
             entryOutcomes.hadNoEffect(entry.lsn());
+            recentOutcomes.hadNoEffect(entry.lsn());
             return ApplyResult.SKIPPED;
         }
         transaction.savepoint();
@@ -335,6 +344,7 @@ public final class ReplicaStateMachine {
             result = timers.apply(application, entry, transaction);
             if (result.refused() || !application.tookEffect(result)) {
                 entryOutcomes.hadNoEffect(entry.lsn());
+                recentOutcomes.hadNoEffect(entry.lsn());
             }
         } catch (RuntimeException | Error e) { // of the application
             throw new ApplyFailedException(application.name(), entry, e);
@@ -379,6 +389,7 @@ public final class ReplicaStateMachine {
         entryOutcomes.drain(position.lsn(), system.slots().need(), batch);
         chain.ifPresent(kept -> kept.drain(position.index(), batch));
         store.write(batch, position);
+        recentOutcomes.appliedUpTo(position.lsn());
         journal.committed(List.copyOf(journaled), position.lsn(), system.need());
         begin();
     }

@@ -30,6 +30,7 @@ class FencedOrderTest {
     }
 
     private static Append append(Optional<FencingToken> fence) {
-        return new Append(EntryKind.USER, Bytes.utf8("a"), Optional.empty(), fence, 1);
+        return new Append(
+                EntryKind.USER, Bytes.utf8("a"), Optional.empty(), new AppendConditions(fence, Optional.empty()), 1);
     }
 }

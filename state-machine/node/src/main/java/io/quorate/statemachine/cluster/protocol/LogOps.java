@@ -24,6 +24,7 @@ import io.quorate.wal.stripe.StripedObjects.Listing;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Predicate;
 
 /** The operations on a shard's log and state, and on their copies. */
@@ -33,6 +34,8 @@ public final class LogOps {
     public static final AdminOperation<Tail, Slice> TAIL = read("log.tail", Tail.class, Slice.class, Access.DATA);
     public static final AdminOperation<Range, Outcomes> OUTCOMES =
             read("log.outcomes", Range.class, Outcomes.class, Access.DATA);
+    public static final AdminOperation<Watch, Changes> CHANGES =
+            read("log.changes", Watch.class, Changes.class, Access.DATA);
     public static final AdminOperation<Of, Digest> DIGEST = read("digest", Of.class, Digest.class, Access.OPERATOR);
     public static final AdminOperation<Verify, Verifying> VERIFY =
             read("verify", Verify.class, Verifying.class, Access.OPERATOR);
@@ -88,6 +91,12 @@ public final class LogOps {
     public record Range(ShardId shard, Lsn first, Lsn last, Optional<String> slot) implements ShardRequest {}
 
     public record Outcomes(Lsn knownFrom, List<Lsn> withoutEffect) {}
+
+    /** Without a group, it asks only where to begin: after what the slot has confirmed, or else at the end of the log. */
+    public record Watch(ShardId shard, Optional<UUID> group, Lsn after, Optional<String> slot, long waitMillis)
+            implements ShardRequest {}
+
+    public record Changes(UUID group, Slice effective) {}
 
     public record Verify(ShardId shard, String id) {}
 

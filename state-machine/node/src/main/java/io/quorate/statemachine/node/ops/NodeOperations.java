@@ -189,6 +189,7 @@ public final class NodeOperations implements AdminHandler {
         serve(LogOps.VERIFY, request -> VerifyOperations.answer(shards(), replica(request.shard()), request));
         serve(LogOps.TAIL, request -> TailOperations.tail(shard(request), request));
         serve(LogOps.OUTCOMES, request -> OutcomeOperations.answer(shard(request), request));
+        serve(LogOps.CHANGES, request -> ChangeOperations.answer(shard(request), request));
         serve(LogOps.VERSIONS, request -> VersionOperations.survey(shard(request)));
         onShard(LogOps.RAISE, VersionOperations::raise);
         serve(LogOps.SLOTS, request -> new LogOps.Slots(SlotOperations.list(shard(request))));

@@ -53,7 +53,7 @@ public final class OutcomeOperations {
         }
     }
 
-    private static void requireActive(List<SlotInfo> slots, ShardId shard, String slot) {
+    static SlotInfo requireActive(List<SlotInfo> slots, ShardId shard, String slot) {
         SlotInfo found = slots.stream()
                 .filter(each -> each.name().equals(slot))
                 .findFirst()
@@ -61,5 +61,6 @@ public final class OutcomeOperations {
         if (!found.isActive()) {
             throw new AdminException("REFUSED", "slot " + slot + " is " + found.condition());
         }
+        return found;
     }
 }

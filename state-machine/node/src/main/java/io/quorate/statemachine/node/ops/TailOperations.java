@@ -16,14 +16,18 @@ import java.util.concurrent.CompletionException;
 
 /** Reading a replica's log by LSN, over the network. Blocking. */
 public final class TailOperations {
-    private static final long MAX_WAIT_MILLIS = 10_000;
+    static final long MAX_WAIT_MILLIS = 10_000;
 
     private TailOperations() {}
 
     /** Returns at most 1 MiB of payloads. */
     static LogOps.Slice tail(HostedShard shard, LogOps.Tail request) {
-        SliceLimits limits = DescriptorJson.parse(() -> new SliceLimits(
-                request.maxEntries().orElse(SliceLimits.DEFAULT.maxEntries()), SliceLimits.DEFAULT.maxBytes()));
+        return tail(shard, request, SliceLimits.DEFAULT.maxBytes());
+    }
+
+    static LogOps.Slice tail(HostedShard shard, LogOps.Tail request, int maxBytes) {
+        SliceLimits limits = DescriptorJson.parse(
+                () -> new SliceLimits(request.maxEntries().orElse(SliceLimits.DEFAULT.maxEntries()), maxBytes));
         long wait = Math.max(0, Math.min(MAX_WAIT_MILLIS, request.waitMillis()));
         LogSlice slice;
         try {

@@ -210,6 +210,7 @@ public final class AppliedState {
                     verdicts,
                     journal);
             replica.keepChain();
+            reader.useOutcomes(replica.recentOutcomes());
             replica.reportTo(feed::record);
             feed.jumpedTo(replica.position().lsn());
             pins.opened(store);

@@ -13,6 +13,7 @@ import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.apply.RecentOutcomes;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
@@ -42,6 +43,8 @@ public final class StateReader {
     /** Raised before the store has that entry. Spares readers of the log a scan for each slice, which seeks in every memtable and new table. */
     private volatile Lsn lastSkipped = Lsn.ZERO;
 
+    private volatile RecentOutcomes recent = new RecentOutcomes();
+
     /** @param store null while it is closed; only asked for in a use of it */
     StateReader(Application application, SharedUse use, Supplier<StateStore> store, Supplier<Standing> standing) {
         this.application = application;
@@ -53,6 +56,10 @@ public final class StateReader {
     /** @param why nothing can be read; empty if it can */
     void refuseBecause(Optional<String> why) {
         unreadable = why;
+    }
+
+    void useOutcomes(RecentOutcomes ofReplica) {
+        recent = ofReplica;
     }
 
     void copying(boolean now) {
@@ -145,11 +152,12 @@ public final class StateReader {
         }
     }
 
-    /** As {@link StoredOutcomes#between}. */
+    /** As {@link RecentOutcomes#between}, or else {@link StoredOutcomes#between}. */
     public EntryOutcomes outcomes(Lsn first, Lsn last) {
         StateStore open = enter();
         try (StateSnapshot snapshot = open.snapshot()) {
-            return StoredOutcomes.between(snapshot.view(Keyspace.SYSTEM), first, last);
+            return recent.between(first, last)
+                    .orElseGet(() -> StoredOutcomes.between(snapshot.view(Keyspace.SYSTEM), first, last));
         } finally {
             use.exit();
         }
