@@ -45,6 +45,8 @@
     <slf4j.version>2.0.18</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <jackson.version>2.22.4</jackson.version>
+    <openapi-generator.version>7.14.0</openapi-generator.version>
+    <jakarta-annotation.version>2.1.1</jakarta-annotation.version>
     <picocli.version>4.7.7</picocli.version>
     <metrics.version>4.2.40</metrics.version>
     <simpleclient.version>0.16.0</simpleclient.version>

@@ -53,6 +53,7 @@ class OptionValuesTest {
             Map.entry("--role", List.of("king", "")),
             Map.entry("--concern", List.of("most", "quorum=0", "quorum=x", "")),
             Map.entry("--consistency", List.of("fresh", "bounded=-1s", "bounded=x", "session=-1", "session=x", "")),
+            Map.entry("--after", List.of("7", "7.x", "")),
             Map.entry("--read-from", List.of("me", "")),
             Map.entry("--limit", COUNTS),
             Map.entry("--skip", List.of("-1", "x", "")),

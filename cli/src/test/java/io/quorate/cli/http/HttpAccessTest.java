@@ -61,6 +61,7 @@ class HttpAccessTest {
             reader GET /api/v1/shards
             reader GET /api/v1/shards/{shard}
             reader GET /api/v1/shards/{shard}/slots
+            reader GET /api/v1/shards/{shard}/changes
             reader GET /api/v1/shards/{shard}/keys
             reader GET /api/v1/shards/{shard}/keys/{key}
             reader GET /api/v1/planner
@@ -183,6 +184,7 @@ class HttpAccessTest {
         TABLE.lines().map(row -> row.split(" ")).forEach(row -> {
             String path = row[2].replace("{shard}", "orders")
                     .replace("{file}", "replication/topology")
+                    .replace("/changes", "/changes?limit=0")
                     .replaceAll("\\{\\w+}", "n1");
             Exchange answer = caller.json(row[1], path, row[1].matches("POST|PATCH") ? "{}" : "");
             if (RANKS.indexOf(rank) < RANKS.indexOf(row[0])) {
@@ -201,6 +203,7 @@ class HttpAccessTest {
     void theNodesOwnCertificateDoesNotOpenTheMetadata() {
         grant("writer");
         withToken.get("shards/meta/keys").expect(403);
+        withToken.get("shards/meta/changes?limit=0").expect(403);
         withToken.post("shards/meta/query", "").expect(403);
         withToken.get("shards/%6Deta/keys/node/n1").expect(403);
         withToken.put("shards/meta/keys/node/n1", "{}").expect(403);
@@ -292,6 +295,16 @@ class HttpAccessTest {
         withToken.json("PATCH", "shards/orders/slots/feed", "{'paused':true}").expect(403);
         for (String slot : List.of("orders/slots/copy", "orders/slots/absent", "meta/slots/feed")) {
             withToken.json("PATCH", "shards/" + slot, confirm).expect(403, "needs the role operator");
+        }
+    }
+
+    @Test
+    void aStreamEndsWhenItsRoleIsWithdrawn() {
+        grant("reader");
+        try (EventReader events = new EventReader(withToken, "shards/orders/changes")) {
+            events.next();
+            grant("anyone");
+            assertThat(events.nextNamed("end").data().path("status").asInt()).isEqualTo(401);
         }
     }
 }

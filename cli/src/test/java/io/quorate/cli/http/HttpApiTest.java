@@ -139,6 +139,7 @@ class HttpApiTest {
             });
         }
         api.get("shards").expect(200, "orders");
+        api.get("shards/orders/changes?limit=0").expect(200, "event: position");
         api.get("openapi.json").expect(200, "Quorate HTTP API");
     }
 

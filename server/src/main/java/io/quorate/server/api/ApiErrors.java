@@ -19,6 +19,7 @@ final class ApiErrors {
                 switch (failure.error()) {
                     case "INVALID" -> 400;
                     case "UNKNOWN_SHARD", "UNKNOWN_PEER", "UNKNOWN_NODE" -> 404;
+                    case "POSITION_GONE", "SHARD_REPLACED" -> 410;
                     case "FAILED", "METADATA_DAMAGED", "INTERNAL" -> 500;
                     case "UNSUPPORTED", "UNKNOWN_OPERATION" -> 501;
                     case "WRONG_SETTINGS", "PERMISSION_DENIED" -> 502;
@@ -72,6 +73,7 @@ final class ApiErrors {
                     case INVALID -> 400;
                     case UNKNOWN_SHARD -> 404;
                     case TOO_LARGE -> 413;
+                    case IDEMPOTENCY_KEY_REUSED -> 422;
                     case PERMISSION_DENIED -> 502;
                     case DEADLINE, SESSION_EXPIRED -> 503;
                     default -> reason.retryable() ? 503 : 409;

@@ -61,6 +61,13 @@ public final class ClusterApi implements NodeModule {
                 write("POST", "shards/{shard}/entries", ApplicationApi.APPEND_PARAMETERS, ApplicationApi::append),
                 read("POST", "shards/{shard}/query", ApplicationApi.QUERY_PARAMETERS, ApplicationApi::query),
                 write("POST", "shards/{shard}/transactions", KeyApi.WRITE_PARAMETERS, TransactionApi::run),
+                data(
+                        "GET",
+                        "shards/{shard}/changes",
+                        AccessRole.READER,
+                        Lane.STREAMS,
+                        ChangeStream.PARAMETERS,
+                        ChangeStream::open),
                 read("GET", "shards/{shard}/items", ItemApi.LIST_PARAMETERS, ItemApi::list),
                 read("GET", ITEM, ItemApi.READ_PARAMETERS, ItemApi::get),
                 write("POST", ITEM, KeyApi.WRITE_PARAMETERS, ItemApi::update));

@@ -46,6 +46,7 @@ final class ClusterGateway implements AutoCloseable {
 
     private final ModuleContext node;
     private final TopologySurvey survey;
+    private final ChangeFeeds changes;
     private final RemoteShards remote = new RemoteShards(this::lookUp, System::nanoTime);
     private final ExecutorService lookups = new ThreadPoolExecutor(
             0, MAX_LOOKUPS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named("http-lookup"));
@@ -61,11 +62,18 @@ final class ClusterGateway implements AutoCloseable {
     ClusterGateway(ModuleContext node) {
         this.node = node;
         this.survey = new TopologySurvey(node);
+        this.changes = new ChangeFeeds(() -> new ClusterAdmin(
+                        List.copyOf(survey.addresses()), node.settings().tls(), KEY_TIMEOUT, progress -> {})
+                .bindTo(node.cluster()));
     }
 
     static HttpProblem notServing() {
         return new HttpProblem(
                 503, "NOT_SERVING", "this node is starting, is stopping or is not in a cluster; /ready tells which");
+    }
+
+    ChangeFeeds changes() {
+        return changes;
     }
 
     TopologyView topology() {
@@ -188,6 +196,7 @@ final class ClusterGateway implements AutoCloseable {
         closed = true;
         targets.clear();
         lookups.shutdownNow();
+        changes.close();
         survey.close();
         clients.forEach(QuorateClient::close);
     }

@@ -6,6 +6,7 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.IdempotencyKey;
 
 /** The shard that a request names, with a client that stays open for as long as one request may take. */
 record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClient client) {
@@ -23,7 +24,11 @@ record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClie
             throw new HttpProblem(
                     409, "REFUSED", "shard " + ShardId.METADATA + " is the cluster's own; its keys cannot be written");
         }
-        return client;
+        // The key may be bare or a quoted string.
+        return call.header("Idempotency-Key")
+                .map(text -> HttpProblem.validated(() -> new IdempotencyKey(text.replaceFirst("^\"(.*)\"$", "$1"))))
+                .map(client::idempotent)
+                .orElse(client);
     }
 
     ShardTarget requireKv() {

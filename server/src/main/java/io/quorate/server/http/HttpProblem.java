@@ -66,6 +66,11 @@ public final class HttpProblem extends RuntimeException {
     }
 
     /** @param change whether the request asked for a change, and so has an outcome */
+    /** Returns the body of the answer to a read, as one line with its line feed. */
+    public String line() {
+        return reply(false).body().utf8();
+    }
+
     HttpReply reply(boolean change) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()

@@ -31,12 +31,14 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.FencingToken;
+import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
@@ -64,13 +66,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Listeners, fences and timers on whole nodes. */
+/** Listeners, fences, timers and idempotency keys on whole nodes. */
 @Tag("integration")
 class JobsAndTimersTest {
     private static final ShardId SHARD = new ShardId("s1");
     private static final Bytes KEY = Bytes.utf8("k");
     private static final Bytes LASTING = Bytes.utf8("lasting");
     private static final Duration HOUR = Duration.ofHours(1);
+    private static final IdempotencyKey ONCE = new IdempotencyKey("once");
 
     @TempDir
     Path directory;
@@ -185,7 +188,8 @@ class JobsAndTimersTest {
                 admin.typed().transferLeadership(SHARD, new NodeId("n1"));
                 ShardClient shard = client.shard(SHARD);
                 ShardClient job = shard.fenced(heard.get("n1").awaitToken());
-                assertThat(job.appendAndWait(KEY)).isInstanceOf(Committed.class);
+                AppendOutcome first = job.idempotent(ONCE).appendAndWait(KEY);
+                assertThat(first).isInstanceOf(Committed.class);
                 replica(nodes, SHARD).checkpoint(Nodes.PATIENCE).join();
                 nodes.stop("n1");
                 assertThat(heard.get("n1").token).isEmpty();
@@ -199,6 +203,7 @@ class JobsAndTimersTest {
                         .until(() -> !shard.queryAndWait(KEY).value().utf8().equals("0"));
                 admin.typed().transferLeadership(SHARD, new NodeId("n1"));
                 FencingToken again = restarted.awaitToken();
+                assertThat(shard.idempotent(ONCE).appendAndWait(KEY)).isEqualTo(first);
                 await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
                     assertThat(pending(replica(nodes, SHARD))).isEqualTo(0L);
                     assertThat(Collections.frequency(heard.get("n2").events, "timer"))
@@ -224,7 +229,7 @@ class JobsAndTimersTest {
                 admin.typed().createShard(copy, "kv", List.of(), 1, SuiteEngine.consensus());
                 admin.typed().changeSlot(SHARD, SlotCommand.of(SlotCommand.Operation.CREATE, "m"));
                 KvClient kv = KvClient.of(client.shard(SHARD));
-                kv.put(LASTING, KEY, HOUR);
+                KvClient.of(client.shard(SHARD).idempotent(ONCE)).put(LASTING, KEY, HOUR);
                 kv.put(KEY, KEY, Duration.ofMillis(1));
                 await().atMost(Nodes.PATIENCE).until(() -> kv.get(KEY).isEmpty());
 
@@ -303,6 +308,10 @@ class JobsAndTimersTest {
                 kv.put(KEY, KEY, Duration.ofMillis(1));
                 await().atMost(Nodes.PATIENCE).until(() -> kv.get(KEY).isEmpty());
                 assertThat(kv.get(LASTING)).isPresent();
+                assertThat(KvClient.of(client.shard(SHARD).idempotent(ONCE))
+                                .put(LASTING, KEY, HOUR)
+                                .lsn())
+                        .contains(new Lsn(2));
                 await().atMost(Nodes.PATIENCE)
                         .until(() -> pending(replica(second, SHARD)).equals(1L));
             }
@@ -315,7 +324,8 @@ class JobsAndTimersTest {
         LogRecord level =
                 LogRecord.sessionless(EntryKind.VERSIONS, new LogVersions(VersionSupport.EMBEDDING, 1).encode());
         LogRecord put = LogRecord.sessionless(
-                EntryKind.USER, KvCommand.put(LASTING, KEY, HOUR).encode());
+                        EntryKind.USER, KvCommand.put(LASTING, KEY, HOUR).encode())
+                .keyedBy(ONCE);
         List<LogEntry> entries = List.of(new LogEntry(new Lsn(1), 1, 1, level), new LogEntry(new Lsn(2), 1, 2, put));
         Archive archive = Archive.open(new DirectoryArchiveStore(place), SHARD, "kv");
         Archive.PieceWriter piece = archive.begin(ArchivePiece.Kind.LOG, "from-1");

@@ -1,0 +1,205 @@
+package io.quorate.cli.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.command.Main;
+import io.quorate.cli.process.FreePorts;
+import io.quorate.server.QuorateServer;
+import io.quorate.statemachine.logapp.LogCommand;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Idempotency keys and watchers, together with the operations that move or replace a shard. Requests go to n2. */
+@Tag("integration")
+class RetriesAndChangesTest {
+    private static final List<Integer> PORTS = FreePorts.pick(4);
+    private static final QuorateServer[] SERVERS = new QuorateServer[2];
+
+    @TempDir
+    private static Path directory;
+
+    private static ApiCaller api;
+
+    @BeforeAll
+    static void startAll() throws IOException {
+        start(0);
+        start(1);
+        try (ClusterAdmin admin = ClusterAdmin.of(address(0), address(1))) {
+            admin.init(1);
+        }
+        api = new ApiCaller(HttpClient.newHttpClient(), "http://" + address(3), new OpenApiDocument(), Map.of());
+    }
+
+    private static String address(int index) {
+        return "127.0.0.1:" + PORTS.get(index);
+    }
+
+    private static void start(int index) throws IOException {
+        String name = "n" + (index + 1);
+        SERVERS[index] = QuorateServer.builder(QuorateNode.builder(name, address(index), directory.resolve(name))
+                        .memory(RocksDbMemory.local()))
+                .http(address(2 + index))
+                .drainTimeout(Duration.ofMillis(1))
+                .start();
+    }
+
+    private static void checkpointAndRestart(int index, String shard) throws IOException {
+        SERVERS[index]
+                .node()
+                .host()
+                .orElseThrow()
+                .find(new ShardId(shard))
+                .orElseThrow()
+                .checkpoint(Duration.ofMinutes(1))
+                .join();
+        SERVERS[index].close();
+        start(index);
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> api.get("shards/" + shard + "/keys").status() == 200);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        for (QuorateServer server : SERVERS) {
+            server.close();
+        }
+    }
+
+    private static String quorate(int status, String line) {
+        String[] arguments = (line + " --server " + address(0) + "," + address(1)).split(" ");
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+        assertThat(Main.commandLineFor(arguments).setOut(out).setErr(out).execute(arguments))
+                .as("%s: %s", line, text)
+                .isEqualTo(status);
+        return text.toString();
+    }
+
+    private static ApiCaller keyed(String key) {
+        return api.with("Idempotency-Key", key);
+    }
+
+    private static String position(String shard) {
+        try (EventReader events = new EventReader(api, "shards/" + shard + "/changes?limit=0")) {
+            return events.next().id();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "paxos"})
+    void onlyWritesThatTakeEffectAreEventsUntilTheShardIsRemoved(String engine) {
+        String shard = "shards/" + engine;
+        quorate(0, "shards create " + engine + " --nodes n1 --consensus " + engine);
+        String start = position(engine);
+        try (EventReader events = new EventReader(api, shard + "/changes?prefix=a")) {
+            String failed = keyed("1")
+                    .with("If-Match", "*")
+                    .put(shard + "/keys/a", "no")
+                    .expect(412)
+                    .text();
+            String first = keyed("2")
+                    .put(shard + "/keys/a?concern=one", "1")
+                    .expect(200, "version")
+                    .text();
+            keyed("1").with("If-Match", "*").put(shard + "/keys/a", "no").expect(412, failed);
+            keyed("\"2\"").put(shard + "/keys/a", "1").expect(200, first);
+            keyed("2").put(shard + "/keys/a", "other").expect(422, "IDEMPOTENCY_KEY_REUSED");
+            keyed("2").delete(shard + "/keys/a").expect(422);
+            api.send("POST", shard + "/entries", new byte[] {9}).expect(409);
+            api.post(
+                            shard + "/transactions",
+                            "{'writes':[{'key':'a','delete':true},{'key':'b','value':'2'},{'key':'a2','value':'3','ttlMillis':1}]}")
+                    .expect(200);
+
+            assertThat(Stream.generate(events::nextChanges).limit(3))
+                    .containsExactly("put a 1", "delete a, put a2 3", "expire a2");
+            assertThat(quorate(0, "kv watch " + engine + " --prefix a2 --limit 2 --after " + start))
+                    .containsSubsequence("\tput\ta2\t3\n", "\texpire\ta2\n")
+                    .doesNotContain("delete");
+
+            quorate(0, "shards remove " + engine + " --yes");
+            assertThat(events.nextNamed("end").data().path("code").asText()).isEqualTo("UNKNOWN_SHARD");
+        }
+        quorate(0, "shards create " + engine + " --nodes n1");
+        api.with("Last-Event-ID", start)
+                .get(shard + "/changes?limit=0&after=" + position(engine))
+                .expect(410, "SHARD_REPLACED");
+        assertThat(quorate(6, "kv watch " + engine + " --after " + start)).contains("created again");
+    }
+
+    @Test
+    void aPositionLastsWhileAnyReplicaOrASlotHasItAndKeysOutlastIt() throws IOException {
+        quorate(0, "shards create kept --nodes n1,n2");
+        String start = position("kept");
+        String first = keyed("1")
+                .put("shards/kept/keys/a?concern=all", "1")
+                .expect(200)
+                .text();
+        quorate(0, "slots create kept feed");
+        api.with("If-Match", "*").put("shards/kept/keys/b", "no").expect(412);
+        api.put("shards/kept/keys/b", "2").expect(200);
+        api.put("shards/kept/keys/c", "3").expect(200);
+
+        checkpointAndRestart(0, "kept");
+        api.post("replication/failover", "{'shard':'kept','node':'n1'}").expect(200);
+        api.get("shards/kept/changes?limit=1&after=" + start).expect(200, "\"key\":\"a\"");
+
+        checkpointAndRestart(1, "kept");
+        api.get("shards/kept/changes?limit=1&after=" + start).expect(410, "POSITION_GONE");
+        keyed("1").put("shards/kept/keys/a", "1").expect(200, first);
+        assertThat(quorate(0, "kv watch kept --slot feed --limit 1 --json")).contains("\"value\":\"2\"");
+        try (EventReader events = new EventReader(api, "shards/kept/changes?slot=feed")) {
+            assertThat(events.nextChanges()).isEqualTo("put c 3");
+            quorate(0, "slots pause kept feed");
+            api.put("shards/kept/keys/d", "4").expect(200);
+            assertThat(events.nextNamed("end").data().toString()).contains("paused");
+        }
+    }
+
+    @Test
+    void otherApplicationsStreamTheirCommandsAndBadRequestsAreRefused() {
+        quorate(0, "shards create audit --nodes n1 --application log");
+        String start = position("audit");
+        byte[] command = LogCommand.append(Bytes.utf8("line")).encode().toArray();
+        String lsn = keyed("1")
+                .send("POST", "shards/audit/entries", command)
+                .expect(200)
+                .header("Quorate-Lsn");
+        assertThat(keyed("1").send("POST", "shards/audit/entries", command).header("Quorate-Lsn"))
+                .isEqualTo(lsn);
+        api.get("shards/audit/changes?limit=1&after=" + start).expect(200, lsn + ",\"changes\":[{\"type\":\"entry\"");
+
+        api.get("shards/audit/changes?prefix=a").expect(409, "WRONG_APPLICATION");
+        api.get("shards/audit/changes?after=7").expect(400, "not the id");
+        api.get("shards/audit/changes?after=999" + start).expect(410, "ends at");
+        api.get("shards/audit/changes?slot=none").expect(409, "no slot");
+        keyed("k".repeat(256)).send("POST", "shards/audit/entries", command).expect(400, "1 to 255");
+        keyed("").send("POST", "shards/audit/entries", command).expect(400, "1 to 255");
+
+        quorate(0, "shards create carts --nodes n1 --consensus gossip");
+        keyed("1").put("shards/carts/keys/a", "1").expect(400, "no idempotency keys");
+        api.get("shards/carts/changes").expect(409, "gossip");
+        assertThat(quorate(3, "kv watch carts")).contains("gossip");
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorate.server.api;
+
+import io.quorate.statemachine.node.ChangePosition;
+import io.quorate.wal.log.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+
+/**
+ * How far one watcher has been served, down to the byte within an event. It holds no page, so a watcher that stalls in the middle of a
+ * large event costs one chunk. Not thread-safe.
+ */
+final class ChangeCursor {
+    static final int CHUNK_BYTES = 16 << 10;
+
+    private final Bytes prefix;
+    private ChangePosition position;
+    private long remaining;
+
+    /** The bytes of the next event that were taken. */
+    private long offset;
+
+    /** @param limit the number of events after which it is done */
+    ChangeCursor(ChangePosition position, Bytes prefix, long limit) {
+        this.position = position;
+        this.prefix = prefix;
+        this.remaining = limit;
+    }
+
+    ChangePosition position() {
+        return position;
+    }
+
+    boolean isDone() {
+        return remaining == 0;
+    }
+
+    boolean isBetweenEvents() {
+        return offset == 0;
+    }
+
+    /** Adds to a chunk from a page that continues the position, and returns true if it reached the page's end. */
+    boolean take(ChangePage page, ByteArrayOutputStream chunk) {
+        if (page.after().compareTo(position) > 0 || page.end().compareTo(position) < 0) {
+            throw new IllegalStateException(
+                    "the page from " + page.after() + " to " + page.end() + " does not continue " + position);
+        }
+        for (ChangePage.Event event : page.events()) {
+            if (event.lsn().compareTo(position.lsn()) > 0) {
+                List<Bytes> pieces = event.pieces(prefix);
+                if (isDone() || !copy(pieces, chunk)) {
+                    return false;
+                }
+                offset = 0;
+                position = position.at(event.lsn());
+                remaining -= pieces.isEmpty() ? 0 : 1;
+            }
+        }
+        position = page.end();
+        return true;
+    }
+
+    private boolean copy(List<Bytes> pieces, ByteArrayOutputStream chunk) {
+        long skip = offset;
+        for (Bytes piece : pieces) {
+            int from = (int) Math.min(skip, piece.length());
+            int length = Math.min(piece.length() - from, CHUNK_BYTES - chunk.size());
+            chunk.writeBytes(piece.slice(from, length).toArray());
+            skip -= from;
+            offset += length;
+            if (from + length < piece.length()) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorate.server.api;
+
+import io.quorate.server.http.HttpProblem;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.node.ChangeReader;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.ShardDescriptor;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+
+/** The feeds that have watchers on this node, and the limit on the pages that they cache together. Thread-safe. */
+final class ChangeFeeds implements AutoCloseable {
+    private static final int MAX_FEEDS = 256;
+    private static final long CACHE_BYTES = 32 << 20;
+
+    private record Source(UUID group, Optional<String> slot) {}
+
+    private record Cached(ChangeFeed feed, ChangePage page) {}
+
+    private final Supplier<ClusterAdmin> connect;
+
+    /** Its queue holds at most one task for each watcher. */
+    private final ExecutorService senders = Executors.newFixedThreadPool(2, DaemonThreads.named("http-watchers"));
+
+    // Guarded by this.
+    private final Map<Source, ChangeFeed> feeds = new HashMap<>();
+    private final Map<ChangeFeed, Integer> watchers = new HashMap<>();
+    private final Queue<Cached> cache = new ArrayDeque<>();
+    private long cachedBytes;
+    private Optional<ClusterAdmin> admin = Optional.empty();
+
+    ChangeFeeds(Supplier<ClusterAdmin> connect) {
+        this.connect = connect;
+    }
+
+    Executor senders() {
+        return senders;
+    }
+
+    /** The caller must {@link #leave} the feed. */
+    synchronized ChangeFeed join(ShardDescriptor shard, Optional<String> slot) {
+        Source source = new Source(shard.groupId(), slot);
+        if (senders.isShutdown()) {
+            throw ClusterGateway.notServing();
+        }
+        if (feeds.size() >= MAX_FEEDS && !feeds.containsKey(source)) {
+            throw new HttpProblem(503, "BUSY", "this node already streams " + MAX_FEEDS + " shards and slots");
+        }
+        admin = Optional.of(admin.orElseGet(connect));
+        ChangeFeed feed = feeds.computeIfAbsent(
+                source,
+                absent -> new ChangeFeed(
+                        new ChangeReader(admin.orElseThrow(), shard, slot),
+                        shard.application().equals(KvApplication.NAME),
+                        this::cached));
+        watchers.merge(feed, 1, Integer::sum);
+        return feed;
+    }
+
+    synchronized void leave(ChangeFeed feed) {
+        if (watchers.merge(feed, -1, Integer::sum) == 0) {
+            watchers.remove(feed);
+            feeds.values().remove(feed);
+            feed.close();
+            cache.stream().filter(each -> each.feed() == feed).forEach(this::evict);
+            cache.removeIf(each -> each.feed() == feed);
+        }
+    }
+
+    private synchronized void cached(ChangeFeed feed, ChangePage page) {
+        cache.add(new Cached(feed, page));
+        cachedBytes += page.heapBytes();
+        while (cachedBytes > CACHE_BYTES && cache.size() > 1) {
+            evict(cache.remove());
+        }
+    }
+
+    private void evict(Cached old) {
+        cachedBytes -= old.page().heapBytes();
+        old.feed().evict(old.page());
+    }
+
+    @Override
+    public synchronized void close() {
+        List.copyOf(feeds.values()).forEach(ChangeFeed::close);
+        senders.shutdown();
+        admin.ifPresent(ClusterAdmin::close);
+    }
+}

@@ -1,0 +1,86 @@
+package io.quorate.server.api;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.node.ChangePosition;
+import io.quorate.statemachine.node.ChangeReader;
+import io.quorate.statemachine.subscribe.KeyChange;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.Lsn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The changes between two positions as the text of server-sent events, which all watchers share. An entry always has the same text,
+ * whichever page it is read with.
+ */
+record ChangePage(ChangePosition after, ChangePosition end, List<Event> events) {
+    /** Roughly the heap that a page, an event or a change takes beside its bytes. */
+    private static final int OVERHEAD_BYTES = 256;
+
+    private static final Bytes COMMA = Bytes.utf8(",");
+    private static final Bytes TAIL = Bytes.utf8("]}\n\n");
+
+    record Change(Bytes key, Bytes json) {}
+
+    record Event(Lsn lsn, Bytes head, List<Change> changes) {
+        /** Returns the text for a watcher of a prefix, in pieces; none if no key matches. */
+        List<Bytes> pieces(Bytes prefix) {
+            List<Bytes> pieces = new ArrayList<>();
+            for (Change change : changes) {
+                if (change.key().startsWith(prefix)) {
+                    pieces.add(pieces.isEmpty() ? head : COMMA);
+                    pieces.add(change.json());
+                }
+            }
+            if (!pieces.isEmpty()) {
+                pieces.add(TAIL);
+            }
+            return pieces;
+        }
+    }
+
+    static ChangePage of(ChangePosition after, ChangeReader.Page read, boolean isKv) {
+        List<Event> events = new ArrayList<>();
+        for (LogEntry entry : read.entries()) {
+            String head = "id: " + after.at(entry.lsn()) + "\ndata: {\"version\":" + entry.lsn() + ",\"changes\":[";
+            events.add(new Event(
+                    entry.lsn(),
+                    Bytes.utf8(head),
+                    isKv ? KeyChange.of(entry).stream().map(ChangePage::ofKey).toList() : List.of(ofCommand(entry))));
+        }
+        return new ChangePage(after, read.end(), events);
+    }
+
+    private static Change ofKey(KeyChange change) {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("type", change.type().name().toLowerCase(Locale.ROOT));
+        put(json, "key", change.key());
+        change.value().ifPresent(value -> put(json, "value", value));
+        return new Change(change.key().compact(), Bytes.utf8(json.toString()));
+    }
+
+    private static Change ofCommand(LogEntry entry) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("type", "entry");
+        put(json, "value", entry.payload());
+        return new Change(Bytes.EMPTY, Bytes.utf8(json.toString()));
+    }
+
+    private static void put(ObjectNode json, String name, Bytes bytes) {
+        ByteEncoding.strictUtf8(bytes)
+                .ifPresentOrElse(text -> json.put(name, text), () -> json.put(name + "Base64", bytes.toArray()));
+    }
+
+    long heapBytes() {
+        return OVERHEAD_BYTES * (1L + events.size())
+                + events.stream()
+                        .flatMap(event -> event.changes().stream())
+                        .mapToLong(change -> OVERHEAD_BYTES
+                                + change.key().length()
+                                + change.json().length())
+                        .sum();
+    }
+}

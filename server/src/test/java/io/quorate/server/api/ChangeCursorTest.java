@@ -1,0 +1,78 @@
+package io.quorate.server.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.node.ChangePosition;
+import io.quorate.statemachine.node.ChangeReader;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ChangeCursorTest {
+    private static final ChangePosition START = new ChangePosition(new UUID(1, 2), Lsn.ZERO);
+    private static final String LARGE = "x".repeat(3 * ChangeCursor.CHUNK_BYTES);
+    private static final List<KvCommand> LOG = List.of(
+            KvCommand.put(Bytes.utf8("a\n"), Bytes.wrap(new byte[] {-1})),
+            KvCommand.delete(Bytes.utf8("b")),
+            KvCommand.transaction()
+                    .delete(Bytes.utf8("b"))
+                    .put(Bytes.utf8("a1"), Bytes.utf8(LARGE))
+                    .delete(Bytes.utf8("a2"))
+                    .build(),
+            KvCommand.delete(Bytes.utf8("a3")));
+
+    private static ChangePage pageAfter(ChangePosition after) {
+        List<LogEntry> entries = IntStream.range((int) after.lsn().value(), LOG.size())
+                .mapToObj(at -> new LogEntry(
+                        new Lsn(at + 1),
+                        1,
+                        1,
+                        LogRecord.sessionless(EntryKind.USER, LOG.get(at).encode())))
+                .toList();
+        return ChangePage.of(after, new ChangeReader.Page(entries, START.at(new Lsn(9))), true);
+    }
+
+    @Test
+    void aLargeEventArrivesWholeInBoundedChunksFromAnyPages() {
+        ChangeCursor cursor = new ChangeCursor(START, Bytes.utf8("a"), 2);
+        StringBuilder text = new StringBuilder();
+        for (int round = 0; round < 6; round++) {
+            ByteArrayOutputStream chunk = new ByteArrayOutputStream();
+            cursor.take(pageAfter(round % 2 == 0 ? START : cursor.position()), chunk);
+            assertThat(chunk.size()).isLessThanOrEqualTo(ChangeCursor.CHUNK_BYTES);
+            text.append(chunk.toString(StandardCharsets.UTF_8));
+        }
+
+        assertThat(text.toString().replace(LARGE, "LARGE")).isEqualTo("""
+                id: 1.00000000-0000-0001-0000-000000000002
+                data: {"version":1,"changes":[{"type":"put","key":"a\\n","valueBase64":"/w=="}]}
+
+                id: 3.00000000-0000-0001-0000-000000000002
+                data: {"version":3,"changes":[{"type":"put","key":"a1","value":"LARGE"},{"type":"delete","key":"a2"}]}
+
+                """);
+    }
+
+    @Test
+    void thePositionPassesOtherKeysButNoGap() {
+        ChangeCursor cursor = new ChangeCursor(START, Bytes.utf8("c"), 1);
+        ByteArrayOutputStream chunk = new ByteArrayOutputStream();
+        assertThatThrownBy(() -> cursor.take(pageAfter(START.at(new Lsn(1))), chunk))
+                .hasMessageContaining("does not continue");
+
+        cursor.take(pageAfter(START), chunk);
+
+        assertThat(chunk.size()).isZero();
+        assertThat(cursor.position().lsn()).isEqualTo(new Lsn(9));
+    }
+}
