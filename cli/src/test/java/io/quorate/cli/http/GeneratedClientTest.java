@@ -72,7 +72,7 @@ class GeneratedClientTest {
                 ProcessCluster.open(directory.resolve("nodes"), false),
                 3,
                 List.of("-Xmx512m", "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
-                "preset: local\n");
+                "");
         for (int port : FreePorts.pick(3)) {
             CALLERS.add(new ApiCaller(
                     HttpClient.newHttpClient(), "http://127.0.0.1:" + port, new OpenApiDocument(), Map.of()));
