@@ -10,6 +10,7 @@ import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
@@ -19,6 +20,7 @@ import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
@@ -46,6 +48,7 @@ class AdminWireTest {
             MemberOps.class,
             SkipOps.class,
             LogOps.class,
+            BackupOps.class,
             RecoveryProtocol.class,
             SalvageOperations.class,
             ProtectionLapses.class,
@@ -65,7 +68,9 @@ class AdminWireTest {
                     assertThat(types.put(operation + " request", operation.request()))
                             .as("another declaration of %s", operation)
                             .isNull();
-                    types.put(operation + " reply", operation.reply());
+                    if (operation.reply() != Bytes.class) {
+                        types.put(operation + " reply", operation.reply());
+                    }
                 }
             }
         }

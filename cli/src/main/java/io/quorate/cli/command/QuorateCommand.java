@@ -22,6 +22,7 @@ import io.quorate.cli.command.data.MirrorCommand;
 import io.quorate.cli.command.data.SlotsCommand;
 import io.quorate.cli.command.raid.RaidCommand;
 import io.quorate.cli.command.recovery.ArchiveCommand;
+import io.quorate.cli.command.recovery.BackupCommand;
 import io.quorate.cli.command.recovery.RecoverCommand;
 import io.quorate.cli.command.recovery.RestoreCommand;
 import io.quorate.cli.command.recovery.SalvageCommand;
@@ -75,6 +76,7 @@ final class QuorateCommand extends CommandGroup {
             SlotsCommand.class,
             StandbyCommand.class,
             MirrorCommand.class,
+            BackupCommand.class,
             ArchiveCommand.class,
             RestoreCommand.class,
             RecoverCommand.class,

@@ -88,6 +88,7 @@ class AccessMatrixTest {
             versions.survey failover.status failover.plan failover.history arbiter.status""",
             AccessRole.OPERATOR, """
             digest checkpoint versions.raise slots.change objects.list objects.change archive.check engine.check
+            backup.begin backup.read restore.marks restore.mark
             snapshot.begin snapshot.read snapshot.end entry.look entry.hold entry.settle skips.look skips.propose skips.conclude
             nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss routes.change cluster.join cluster.seed
             shards.create shards.remove shards.members shards.touch shards.choose preload.begin preload.look preload.seal

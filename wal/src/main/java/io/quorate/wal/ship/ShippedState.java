@@ -96,6 +96,11 @@ public record ShippedState(Copy copy, int number, boolean last, boolean appends,
         }
     }
 
+    /** Returns whether an encoded part is the last one, without decompressing its rows. */
+    public static boolean isLast(Bytes encoded) {
+        return (encoded.at(3) & 1) != 0;
+    }
+
     /** The same with the {@link Copy#checksum}, which a standby takes from the last part. */
     public ShippedState withChecksum(int checksum) {
         Copy known = new Copy(copy.id(), copy.history(), copy.lsn(), copy.clusterTimeMillis(), checksum);

@@ -1,6 +1,8 @@
 package io.quorate.cli.command.recovery;
 
 import io.quorate.archive.s3.S3Access;
+import io.quorate.cli.backup.BackupPlace;
+import io.quorate.cli.backup.BackupReport;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
@@ -19,15 +21,14 @@ final class ArchiveOptions {
             names = "--key",
             paramLabel = "FILE",
             converter = Converters.ArchiveKeyFile.class,
-            description = "The nodes' archiveKey, for an encrypted archive. Default: none.")
+            description = "The encryption key, in the form of the nodes' archiveKey. Default: none.")
     private Bytes key;
 
     @Option(
             names = "--s3-endpoint",
             paramLabel = "URL",
             converter = Converters.HttpUrl.class,
-            description =
-                    "Server of an archive at s3://bucket/prefix. Default: AWS. Credentials are found as the AWS tools do.")
+            description = "Server of s3://bucket/prefix. Default: AWS. Credentials are found as the AWS tools do.")
     private URI s3Endpoint;
 
     @Option(
@@ -37,14 +38,31 @@ final class ArchiveOptions {
             description = "Region of that server. Default: AWS_REGION or that of the AWS profile, else us-east-1.")
     private String s3Region;
 
-    /** @throws CommandFailure if there is none */
-    Archive open(String place) {
-        S3Access s3 = new S3Access(
+    private S3Access s3() {
+        return new S3Access(
                 Optional.ofNullable(s3Endpoint),
                 s3Region == null ? S3Access.DEFAULT_REGION : s3Region,
                 Optional.empty());
+    }
+
+    BackupPlace backups(String place, BackupReport report) {
         try {
-            return Archive.find(new ArchivePlaces(Optional.ofNullable(key), s3).open(place))
+            return new BackupPlace(
+                    new ArchivePlaces(Optional.empty(), s3()).open(place), Optional.ofNullable(key), report);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
+        }
+    }
+
+    /** Returns whether the options name a server, of which the nodes may not know. */
+    boolean hasEndpoint() {
+        return s3Endpoint != null;
+    }
+
+    /** @throws CommandFailure if there is none */
+    Archive open(String place) {
+        try {
+            return Archive.find(new ArchivePlaces(Optional.ofNullable(key), s3()).open(place))
                     .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "there is no archive at " + place));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);

@@ -20,9 +20,11 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -77,6 +79,16 @@ public final class AdminJson {
     /** Returns the JSON form of a record, or of a list of records. */
     public static <T extends JsonNode> T write(Object value) {
         return MAPPER.valueToTree(value);
+    }
+
+    /** Returns a handler's reply for {@link #encode}. A reply of the type {@link Bytes} is sent as it is, because Base64 is slow. */
+    public static JsonNode reply(Object value) {
+        return value instanceof Bytes ? new POJONode(value) : write(value);
+    }
+
+    /** Returns the bytes to send for a {@link #reply}. */
+    public static Bytes encode(JsonNode reply) {
+        return reply instanceof POJONode raw ? (Bytes) raw.getPojo() : Bytes.utf8(reply.toString());
     }
 
     /** Returns the tree that parsing the value's JSON gives, in which a small {@code long} is an integer node. */

@@ -65,6 +65,10 @@ public final class AdminClient implements AutoCloseable {
      *     #WRONG_SETTINGS}, or gives {@link #NO_ANSWER}
      */
     public JsonNode call(String address, String operation, ObjectNode arguments, Duration timeout) {
+        return parse(exchange(address, operation, arguments, timeout), address);
+    }
+
+    Bytes exchange(String address, String operation, ObjectNode arguments, Duration timeout) {
         ObjectNode sent = sender.map(self -> AdminSender.name(self, arguments)).orElse(arguments);
         WireMessage request = new AdminCall(operation, Bytes.utf8(sent.toString())).encode();
         // The first channel loads gRPC, which on a busy machine could use up the timeout.
@@ -93,7 +97,7 @@ public final class AdminClient implements AutoCloseable {
         if (reply instanceof AdminReply.Failed failed) {
             throw new AdminException(failed.error(), failed.message());
         }
-        return parse(((AdminReply.Done) reply).json(), address);
+        return ((AdminReply.Done) reply).json();
     }
 
     /** Calls a declared operation, with the same errors. */

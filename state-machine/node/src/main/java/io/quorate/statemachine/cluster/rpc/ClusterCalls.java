@@ -26,6 +26,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionRange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -118,6 +119,11 @@ public final class ClusterCalls implements AutoCloseable {
 
     public <Q, R> R call(Peer peer, AdminOperation<Q, R> operation, Q request) {
         return call(peer, operation, request, STEP);
+    }
+
+    /** Calls an operation that changes nothing, and answers with bytes instead of JSON. */
+    public <Q> Bytes fetch(String address, AdminOperation<Q, Bytes> operation, Q request) {
+        return client.exchange(address, operation.name(), binding.addressed(AdminJson.write(request)), patience);
     }
 
     <R> R send(String address, AdminOperation<?, R> operation, ObjectNode arguments, Duration timeout) {

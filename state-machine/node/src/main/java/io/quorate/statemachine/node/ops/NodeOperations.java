@@ -24,6 +24,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
@@ -203,6 +204,10 @@ public final class NodeOperations implements AdminHandler {
         onShard(LogOps.BEGIN_SNAPSHOT, (shard, request, timeout) -> snapshots.begin(shard, timeout));
         serve(LogOps.READ_SNAPSHOT, snapshots::read);
         serve(LogOps.END_SNAPSHOT, snapshots::end);
+        add(BackupOps.BEGIN, (request, call) -> snapshots.beginBackup(replica(request.shard()), timeout(call)));
+        serve(BackupOps.READ, request -> snapshots.read(request).bytes().orElse(Bytes.EMPTY));
+        serve(BackupOps.MARKS, request -> RestoreMarks.list(metadata()));
+        serve(BackupOps.MARK, mark -> RestoreMarks.put(metadata(), mark));
     }
 
     /** Serves an operation, and returns what withdraws it. */
@@ -217,7 +222,7 @@ public final class NodeOperations implements AdminHandler {
     /** The handler also gets the whole call, for the fields that any call may have: its timeout and its recipient. */
     private <Q, R> Runnable add(AdminOperation<Q, R> operation, BiFunction<Q, JsonNode, R> handler) {
         UnaryOperator<JsonNode> bound =
-                call -> AdminJson.write(handler.apply(AdminJson.read(call, operation.request()), call));
+                call -> AdminJson.reply(handler.apply(AdminJson.read(call, operation.request()), call));
         if (served.putIfAbsent(operation.name(), new Served(operation, bound)) != null) {
             throw new IllegalStateException(
                     "node " + node.identity().node() + " serves the operation '" + operation + "' already");
@@ -274,9 +279,8 @@ public final class NodeOperations implements AdminHandler {
                     && operator) { // A writer only confirms slots, and could flood the log with that.
                 access.audit(caller, operation + " " + audited(arguments));
             }
-            return CompletableFuture.completedFuture(Bytes.utf8(authority
-                    .around(operation, () -> run.handler().apply(arguments))
-                    .toString()));
+            return CompletableFuture.completedFuture(AdminJson.encode(
+                    authority.around(operation, () -> run.handler().apply(arguments))));
         } catch (JsonProcessingException e) {
             return CompletableFuture.failedFuture(new AdminException("INVALID", "arguments are no JSON", e));
         } catch (PermissionDeniedException e) {

@@ -3,15 +3,25 @@ package io.quorate.statemachine.node.ops;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.ship.Batching;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.SnapshotFile;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.ShippedState;
 import java.io.ByteArrayOutputStream;
 import java.security.SecureRandom;
@@ -22,6 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,8 +67,37 @@ final class SnapshotOperations {
         if (shard.status().applied().value() == 0) {
             throw new AdminException("REFUSED", "shard " + name + " has no entry yet: there is nothing to keep");
         }
+        return start(shard, new SnapshotFile.Writer(name, shard.descriptor().application())::write);
+    }
+
+    /** Begins a copy whose pages hold only the state's records. The shard may also be a standby or a gossip shard. */
+    BackupOps.Begun beginBackup(HostedShard shard, Duration timeout) {
+        if (shard.ordering() == Ordering.TOTAL) {
+            VersionOperations.checkLeads(shard);
+            try {
+                shard.readBarrier(ReadConsistency.LINEARIZABLE, timeout).join();
+            } catch (CompletionException e) {
+                // A standby gives this answer only after it has applied all that it has committed.
+                if (!(e.getCause() instanceof ReadUnavailableException read && read.reason() == RejectReason.STANDBY)) {
+                    throw new AdminException("NOT_LEADER", e.getCause().getMessage(), e);
+                }
+            }
+            if (shard.status().applied().equals(Lsn.ZERO)) {
+                return new BackupOps.Begun(Optional.empty());
+            }
+        }
+        return new BackupOps.Begun(Optional.of(start(
+                shard,
+                (part, page) -> page.writeBytes(LogRecord.sessionless(EntryKind.STATE, part.encode(Compression.LZ4))
+                        .encoded()
+                        .toArray()))));
+    }
+
+    private LogOps.Snapshot start(HostedShard shard, BiConsumer<ShippedState, ByteArrayOutputStream> format) {
         long id = admit();
-        DaemonThreads.named("snapshot-" + name).newThread(() -> copy(shard, id)).start();
+        DaemonThreads.named("snapshot-" + shard.descriptor().shard())
+                .newThread(() -> copy(shard, id, format))
+                .start();
         return new LogOps.Snapshot(id);
     }
 
@@ -74,15 +114,18 @@ final class SnapshotOperations {
         return id;
     }
 
-    private void copy(HostedShard shard, long id) {
+    private void copy(HostedShard shard, long id, BiConsumer<ShippedState, ByteArrayOutputStream> format) {
         try {
-            SnapshotFile.Writer file = new SnapshotFile.Writer(
-                    shard.descriptor().shard(), shard.descriptor().application());
             ByteArrayOutputStream page = new ByteArrayOutputStream();
-            shard.shipping().copyState(id, Batching.DEFAULT.bytes(), part -> {
-                file.write(part, page);
+            StateCopy.Receiver receiver = part -> {
+                format.accept(part, page);
                 return page.size() < PAGE_BYTES && !part.last() || hand(shard, id, taken(page, part));
-            });
+            };
+            if (shard instanceof MultiMasterReplica replica) {
+                replica.copyState(id, Batching.DEFAULT.bytes(), receiver);
+            } else {
+                shard.shipping().copyState(id, Batching.DEFAULT.bytes(), receiver);
+            }
         } catch (RuntimeException e) {
             log.warn("[{}] no snapshot is given out", shard.descriptor().shard(), e);
         } finally {
@@ -101,7 +144,10 @@ final class SnapshotOperations {
         long deadline = System.nanoTime() + IDLE.toNanos();
         SynchronousQueue<LogOps.Page> reader = pages.get(id);
         try {
-            while (pages.containsKey(id) && shard.status().leads() && System.nanoTime() - deadline < 0) {
+            while (pages.containsKey(id)
+                    && (shard.ordering() == Ordering.PER_ORIGIN
+                            || shard.status().leads())
+                    && System.nanoTime() - deadline < 0) {
                 if (reader.offer(page, LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
                     return true;
                 }

@@ -35,7 +35,7 @@ import java.util.function.LongConsumer;
  * total order. Thread-safe as {@link ReplicaStore} describes.
  */
 public final class CheckpointedStore implements ReplicaStore {
-    private static final Bytes POSITION = Bytes.utf8("multi-master/position");
+    static final Bytes POSITION = Bytes.utf8("multi-master/position");
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final StateStoreFactory stores;

@@ -8,6 +8,7 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
+import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.ServingGate;
@@ -35,6 +36,8 @@ import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShippedState;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.StripeCommand;
 import io.quorate.wal.stripe.StripedObjects;
@@ -96,6 +99,14 @@ public final class MultiMasterReplica implements HostedShard {
     public boolean tick(long nowNanos) {
         queries.expire(nowNanos);
         return !closed && schedule.isDue(store.bytesSinceCheckpoint(), nowNanos);
+    }
+
+    /** Copies the current state in the form of an ordered shard's state at LSN 1, so that the same restore can load it. */
+    public void copyState(long id, int partBytes, StateCopy.Receiver receiver) {
+        ShippedState.Copy copy = new ShippedState.Copy(id, LogHistory.of(descriptor.groupId()), new Lsn(1), 0, 0);
+        try (PinnedState state = new PinnedState(store.pins().at(Long.MIN_VALUE))) {
+            StateCopy.cut(state, copy, partBytes, receiver);
+        }
     }
 
     private Lsn applied() {

@@ -1,0 +1,125 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.backup.BackupManifest.SavedShard;
+import io.quorate.cli.backup.ShardInventory.Source;
+import io.quorate.cli.command.support.Failures;
+import io.quorate.failover.execute.FailoverJson;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** Copies shards until the cluster's inventory is the same before and after, and then commits the backup. */
+public final class BackupCreation {
+    private static final int MAX_ROUNDS = 20;
+    /** A change of leader ends a copy, which is then started again. */
+    private static final int MAX_FAILURES_IN_A_ROW = 3;
+
+    private final ClusterAdmin admin;
+    private final ClusterCalls calls;
+    private final BackupPlace place;
+    private final BackupReport report;
+    private final Map<Source, SavedShard> saved = new HashMap<>();
+    private int copies;
+    private int failures;
+
+    public BackupCreation(ClusterAdmin admin, BackupPlace place, BackupReport report) {
+        this.admin = admin;
+        this.calls = NodeModules.calls(admin);
+        this.place = place;
+        this.report = report;
+    }
+
+    public StoredBackup run() throws IOException {
+        long startedMillis = System.currentTimeMillis();
+        Map<String, String> zones = new TreeMap<>();
+        calls.nodes(calls.deadline()).stream()
+                .filter(node -> !node.zone().isEmpty())
+                .forEach(node -> zones.put(node.node().value(), node.zone()));
+        Optional<FailoverJson.Policy> failover =
+                ClusterSettings.failoverOf(admin).map(FailoverJson::write);
+        ClusterId cluster = admin.cluster().orElseThrow();
+        int number = place.begin(cluster);
+        ShardInventory inventory;
+        try {
+            inventory = copyAll(place.folder(number));
+        } catch (IOException | RuntimeException e) {
+            discard(place.folder(number).below(BackupPlace.DATA)); // This comes first, because the disk may be full.
+            place.release(number);
+            throw e;
+        }
+        inventory
+                .loading()
+                .forEach(shard -> report.lacks("shard " + shard + " is left out, because its restore is unfinished"));
+        inventory.shards().stream()
+                .filter(inventory::isBeingSplit)
+                .forEach(shard ->
+                        report.warn("shard " + shard.name() + " is being split; a restore returns to before that"));
+        List<SavedShard> shards = inventory.shards().stream()
+                .map(shard -> saved.get(shard).withStandby(inventory.restoresAsStandby(shard)))
+                .toList();
+        return place.commit(
+                number,
+                new BackupManifest(
+                        UUID.randomUUID(), cluster, startedMillis, shards, inventory.routes(), zones, failover));
+    }
+
+    private ShardInventory copyAll(BackupFolder backup) throws IOException {
+        for (int round = 0; round < MAX_ROUNDS; ) {
+            try {
+                ShardInventory inventory = ShardInventory.read(calls);
+                saved.keySet().retainAll(inventory.shards());
+                for (Source shard : inventory.shards()) {
+                    if (!saved.containsKey(shard)) {
+                        report.progress("copying shard " + shard.name() + " (" + (saved.size() + 1) + " of "
+                                + inventory.shards().size() + ")");
+                        saved.put(shard, copy(shard.name(), backup));
+                        failures = 0;
+                    }
+                }
+                if (inventory.equals(ShardInventory.read(calls))) {
+                    return inventory;
+                }
+                report.progress("shards or routes have changed meanwhile");
+                round++;
+            } catch (AdminException e) {
+                // Other errors are final, or were retried until the timeout already.
+                if (!Set.of(StateDownload.BROKEN, "UNKNOWN_SHARD").contains(e.error())
+                        || ++failures == MAX_FAILURES_IN_A_ROW) {
+                    throw e;
+                }
+                report.progress(e.getMessage() + "; trying again");
+            }
+        }
+        throw new IOException(
+                "shards or routes changed during each of " + MAX_ROUNDS + " attempts; repeat the backup later");
+    }
+
+    private SavedShard copy(ShardId shard, BackupFolder backup) throws IOException {
+        String path = BackupPlace.DATA + "/" + shard + "." + ++copies;
+        try {
+            return new ShardBackup(admin, backup, path, report).copy(shard);
+        } catch (AdminException e) {
+            discard(backup.below(path));
+            throw e;
+        }
+    }
+
+    private void discard(BackupFolder unused) {
+        try {
+            unused.clear();
+        } catch (IOException e) {
+            report.warn("unused objects stay in " + unused + ": " + Failures.text(e));
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorate.cli.backup;
+
+import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.archive.SealedArchiveStore;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The objects below a prefix of a store.
+ *
+ * @param prefix empty, or ends with a slash
+ */
+record BackupFolder(ArchiveStore root, String prefix, Optional<Bytes> key) implements ArchiveStore {
+    /** An object ends once it has reached this size. */
+    static final int OBJECT_BYTES = 8 << 20;
+
+    BackupFolder below(String path) {
+        return new BackupFolder(root, prefix + path + "/", key);
+    }
+
+    /** Returns the view that encrypts. It authenticates names relative to this folder, as a node does that opens it as an archive. */
+    ArchiveStore content() {
+        return key.isPresent() ? new SealedArchiveStore(this, key.get().toArray()) : this;
+    }
+
+    void clear() throws IOException {
+        for (String name : list("")) {
+            delete(name);
+        }
+    }
+
+    @Override
+    public boolean putIfAbsent(String name, Bytes content) throws IOException {
+        return root.putIfAbsent(prefix + name, content);
+    }
+
+    @Override
+    public Bytes get(String name) throws IOException {
+        return root.get(prefix + name);
+    }
+
+    @Override
+    public List<String> list(String begin) throws IOException {
+        return root.list(prefix + begin).stream()
+                .map(name -> name.substring(prefix.length()))
+                .toList();
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        root.delete(prefix + name);
+    }
+
+    @Override
+    public String toString() {
+        return (root.toString().replaceFirst("/$", "") + "/" + prefix).replaceFirst("/$", "");
+    }
+}

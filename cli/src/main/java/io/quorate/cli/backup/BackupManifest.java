@@ -1,0 +1,98 @@
+package io.quorate.cli.backup;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.failover.execute.FailoverJson;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.route.Route;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.stripe.StripeForm;
+import io.quorate.wal.stripe.TierPolicy;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * What a backup holds. It is stored as the line {@code QUORATE-BACKUP 1 CRC32C}, followed by this record as JSON.
+ *
+ * @param startedMillis the wall clock of the command; the backup has the writes that were acknowledged before
+ * @param zones the zones of the nodes that have one, by node name
+ * @param failover empty if the nodes do not run failover
+ */
+public record BackupManifest(
+        UUID id,
+        ClusterId cluster,
+        long startedMillis,
+        List<SavedShard> shards,
+        Map<String, Route> routes,
+        Map<String, String> zones,
+        Optional<FailoverJson.Policy> failover) {
+    private static final String MAGIC = "QUORATE-BACKUP 1 ";
+
+    /**
+     * A shard with its members at the time of the backup.
+     *
+     * @param standby whether it is restored as a standby
+     * @param state empty if it had no entry
+     * @param slots their names, which are kept only to tell the operator
+     */
+    public record SavedShard(
+            ShardDescriptor descriptor,
+            boolean standby,
+            Optional<SavedState> state,
+            List<SavedFile> files,
+            Optional<TierPolicy> tiering,
+            List<String> slots) {
+        public ShardId name() {
+            return descriptor.shard();
+        }
+
+        public long sizeBytes() {
+            return state.map(SavedState::sizeBytes).orElse(0L)
+                    + files.stream().mapToLong(SavedFile::sizeBytes).sum();
+        }
+
+        SavedShard withoutFiles() {
+            return new SavedShard(descriptor, standby, state, List.of(), tiering, slots);
+        }
+
+        SavedShard withStandby(boolean value) {
+            return new SavedShard(descriptor, value, state, files, tiering, slots);
+        }
+    }
+
+    /** An archive with one state, below a path of the backup. The identity is that of the archive's manifest. */
+    public record SavedState(String path, String identity, long sizeBytes) {}
+
+    /** A striped file, whose content is in numbered objects below a path of the backup. */
+    public record SavedFile(String name, StripeForm form, String path, long sizeBytes, int crc32c) {}
+
+    Bytes encode() {
+        String json = AdminJson.write(this).toPrettyString() + "\n";
+        return Bytes.utf8(header(Bytes.utf8(json)) + json);
+    }
+
+    private static String header(Bytes json) {
+        return MAGIC + HexFormat.of().toHexDigits(json.crc32c()) + "\n";
+    }
+
+    static BackupManifest decode(Bytes stored) throws IOException {
+        String text = stored.utf8();
+        if (!text.startsWith(MAGIC)) {
+            throw new IOException(
+                    text.startsWith("QENC")
+                            ? "it is encrypted; pass --key"
+                            : "its manifest is not of version 1, so it is damaged or a newer build wrote it");
+        }
+        String json = text.substring(text.indexOf('\n') + 1);
+        if (!text.startsWith(header(Bytes.utf8(json)))) {
+            throw new IOException("its manifest is damaged: the checksum does not match");
+        }
+        return AdminJson.read(new ObjectMapper().readTree(json), BackupManifest.class);
+    }
+}

@@ -1,0 +1,157 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.backup.BackupManifest.SavedShard;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Failures;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Restores a backup. It first checks the cluster and reads the whole backup, and only then changes anything. */
+public final class BackupRestore {
+    /**
+     * What to restore.
+     *
+     * @param shards empty for all, together with the cluster's settings
+     * @param nodesMayRead whether the backup's place means the same to the nodes, so that they can try to read it themselves
+     */
+    public record Scope(List<ShardId> shards, boolean files, boolean nodesMayRead) {}
+
+    private final ClusterAdmin admin;
+    private final ClusterCalls calls;
+    private final StoredBackup backup;
+    private final Scope scope;
+    private final BackupReport report;
+
+    public BackupRestore(ClusterAdmin admin, StoredBackup backup, Scope scope, BackupReport report) {
+        this.admin = admin;
+        this.calls = NodeModules.calls(admin);
+        this.backup = backup;
+        this.scope = scope;
+        this.report = report;
+    }
+
+    /** Returns the shards in the scope, including those that an earlier run has restored. */
+    public List<SavedShard> run() throws IOException {
+        List<SavedShard> chosen = chosen();
+        UUID id = backup.manifest().id();
+        Map<ShardId, Mark> marks = calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks().stream()
+                .filter(mark -> mark.backup().equals(id))
+                .collect(Collectors.toMap(Mark::shard, mark -> mark));
+        Map<ShardId, ShardRecord> existing = calls.shards(calls.deadline()).stream()
+                .collect(Collectors.toMap(record -> record.descriptor().shard(), record -> record));
+        RestoreTarget target = new RestoreTarget(calls.nodes(calls.deadline()));
+        ClusterSettings settings = new ClusterSettings(admin, backup.manifest(), report);
+        boolean withSettings = scope.shards().isEmpty() && !marks.containsKey(ShardId.METADATA);
+        if (withSettings && marks.isEmpty()) {
+            settings.checkRoutes(existing.keySet());
+        }
+        List<RestoredShard> shards = new ArrayList<>();
+        for (SavedShard saved : chosen) {
+            RestoredShard shard = new RestoredShard(admin, backup, saved, target, report);
+            if (shard.plan(
+                    Optional.ofNullable(existing.get(saved.name())),
+                    Optional.ofNullable(marks.get(saved.name())),
+                    scope.files())) {
+                shards.add(shard);
+            }
+        }
+        verify(shards);
+        if (shards.stream()
+                .anyMatch(shard -> !existing.containsKey(shard.saved().name()))) {
+            target.nodes().forEach(this::awaitAnswer); // Placement could choose any of them.
+        }
+
+        if (withSettings) {
+            settings.restoreZones(target.nodes());
+        }
+        restoreStates(shards);
+        if (withSettings) {
+            settings.restoreRoutes();
+            settings.restoreFailover();
+            UUID group = existing.get(ShardId.METADATA).descriptor().chunkGroupId();
+            calls.onMetadata(BackupOps.MARK, new Mark(ShardId.METADATA, id, group, Stage.CONFIGURED, 0));
+        }
+        for (RestoredShard shard : shards) {
+            shard.configure();
+            if (scope.files()) {
+                shard.restoreFiles();
+            }
+        }
+        return chosen;
+    }
+
+    private List<SavedShard> chosen() {
+        List<SavedShard> all = backup.manifest().shards();
+        List<ShardId> names = all.stream().map(SavedShard::name).toList();
+        for (ShardId shard : scope.shards()) {
+            if (!names.contains(shard)) {
+                throw new CommandFailure(ExitCode.NOT_FOUND, "the backup has no shard " + shard + ", only " + names);
+            }
+        }
+        return all.stream()
+                .filter(shard -> scope.shards().isEmpty() || scope.shards().contains(shard.name()))
+                .toList();
+    }
+
+    private void verify(List<RestoredShard> shards) {
+        try {
+            backup.verify(
+                    shards.stream()
+                            .map(RestoredShard::saved)
+                            .map(shard -> scope.files() ? shard : shard.withoutFiles())
+                            .toList(),
+                    report);
+        } catch (IOException e) {
+            throw refusal(e);
+        }
+    }
+
+    /** Returns the failure for a backup that cannot be used. */
+    public static CommandFailure refusal(IOException cause) {
+        return new CommandFailure(ExitCode.REFUSED, Failures.text(cause) + "; nothing was changed", cause);
+    }
+
+    private void awaitAnswer(NodeRecord node) {
+        try {
+            calls.eventually(
+                    calls.deadline(),
+                    "node " + node.node(),
+                    () -> calls.call(node.as(Role.VOTER), NodeOps.HELLO, AdminOperation.EMPTY));
+        } catch (AdminException e) {
+            throw new AdminException(
+                    e.error(),
+                    "a restore needs all nodes, so start or remove " + node.node() + ": " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** Each shard elects its leader while the next ones are loaded. */
+    private void restoreStates(List<RestoredShard> shards) throws IOException {
+        shards.forEach(RestoredShard::reserve);
+        for (RestoredShard shard : shards) {
+            shard.load(scope.nodesMayRead());
+        }
+        for (RestoredShard shard : shards) {
+            shard.open();
+        }
+    }
+}

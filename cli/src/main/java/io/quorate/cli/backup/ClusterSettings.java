@@ -1,0 +1,114 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.failover.FailoverAdmin;
+import io.quorate.failover.plan.FailoverPolicy;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.Zones;
+import io.quorate.topology.route.Route;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Restores zones, routes and the failover policy. It keeps whatever the cluster has set already. */
+record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport report) {
+    /** Returns nothing if the nodes do not run failover. */
+    static Optional<FailoverPolicy> failoverOf(ClusterAdmin admin) {
+        try {
+            return Optional.of(FailoverAdmin.of(admin).policy());
+        } catch (AdminException e) {
+            if (e.error().equals("UNSUPPORTED")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    void restoreZones(List<NodeRecord> nodes) {
+        for (NodeRecord node : nodes) {
+            String zone = manifest.zones().getOrDefault(node.node().value(), "");
+            if (node.zone().isEmpty() && !zone.isEmpty()) {
+                admin.typed().placeNode(node.node(), zone);
+            } else if (node.zone().isEmpty() && !manifest.zones().isEmpty()) {
+                report.warn("the backup has no zone for node " + node.node() + "; set one with 'quorate nodes zone'");
+            }
+        }
+    }
+
+    /** @throws CommandFailure if the name of a route is in other use */
+    void checkRoutes(Set<ShardId> shards) {
+        Map<String, Route> last = routes().last();
+        manifest.routes().forEach((name, route) -> {
+            if (shards.contains(new ShardId(name))
+                    || !last.getOrDefault(name, route).equals(route)) {
+                throw new CommandFailure(
+                        ExitCode.REFUSED,
+                        "the backup has the route " + name
+                                + ", and the cluster uses that name otherwise; restore onto a new cluster, or only --shards");
+            }
+        });
+    }
+
+    private ShardOps.Routes routes() {
+        return NodeModules.calls(admin).onMetadata(ShardOps.ROUTES, AdminOperation.EMPTY);
+    }
+
+    void restoreRoutes() {
+        ShardOps.Routes now = routes();
+        manifest.routes().forEach((name, route) -> {
+            if (!now.last().containsKey(name)) {
+                NodeModules.calls(admin)
+                        .onMetadata(
+                                ShardOps.CHANGE_ROUTE,
+                                new ShardOps.Reroute(name, false, Optional.empty(), Optional.of(route), List.of()));
+            } else if (!route.equals(now.routes().get(name))) {
+                report.warn("route " + name + " was changed or ended in this cluster, and stays so");
+            }
+        });
+    }
+
+    void restoreFailover() {
+        FailoverPolicy wanted =
+                manifest.failover().map(saved -> forNewMachines(saved.value())).orElse(FailoverPolicy.DEFAULT);
+        if (wanted.equals(FailoverPolicy.DEFAULT)) {
+            return;
+        }
+        if (failoverOf(admin).isEmpty()) {
+            report.warn("the failover policy is not restored, because the nodes do not run failover");
+        } else if (!FailoverAdmin.of(admin)
+                .update(now -> now.equals(FailoverPolicy.DEFAULT) ? wanted : now)
+                .equals(wanted)) {
+            report.warn("the cluster keeps its own failover policy, which differs from that of the backup");
+        }
+    }
+
+    private FailoverPolicy forNewMachines(FailoverPolicy saved) {
+        List<String> zones = admin.typed().nodes().stream()
+                .flatMap(node -> Stream.of(node.zone(), Zones.datacentreOf(node.zone())))
+                .toList();
+        FailoverPolicy policy = saved.withPaused(false)
+                .withPreferredZones(
+                        saved.preferredZones().stream().filter(zones::contains).toList());
+        for (NodeId node : saved.spares()) {
+            policy = policy.withSpare(node, false);
+        }
+        for (NodeId node : saved.maintenance()) {
+            policy = policy.withMaintenance(node, false);
+        }
+        if (!policy.equals(saved)) {
+            report.warn(
+                    "the failover policy is restored without its spares, its maintenance, and preferred zones that have no node");
+        }
+        return policy;
+    }
+}

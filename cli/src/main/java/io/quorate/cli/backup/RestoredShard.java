@@ -1,0 +1,297 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.backup.BackupManifest.SavedFile;
+import io.quorate.cli.backup.BackupManifest.SavedShard;
+import io.quorate.cli.backup.BackupManifest.SavedState;
+import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.cluster.admin.EngineChecks;
+import io.quorate.statemachine.cluster.admin.ShardCreation;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.ClusterObjects;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ShardRestore;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveRestore;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.stripe.StripeForm;
+import io.quorate.wal.stripe.TierPolicy;
+import io.quorate.wal.stripe.store.NewObject;
+import io.quorate.wal.stripe.store.ObjectBatch;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+
+/** The steps that restore one shard, in their order. Each does nothing if the shard's {@link Mark} shows that it was done. */
+final class RestoredShard {
+    /** Members read their checkpoints again when they open them, and are waited for as if at 10 MB/s. */
+    private static final long NANOS_PER_BYTE = 100;
+
+    private final ClusterAdmin admin;
+    private final ClusterCalls calls;
+    private final StoredBackup backup;
+    private final SavedShard saved;
+    private final ShardId name;
+    private final RestoreTarget target;
+    private final BackupReport report;
+
+    // The first step sets these.
+    private ShardOps.Create request;
+    private ShardRecord record;
+    private Mark mark;
+
+    RestoredShard(
+            ClusterAdmin admin, StoredBackup backup, SavedShard saved, RestoreTarget target, BackupReport report) {
+        this.admin = admin;
+        this.calls = NodeModules.calls(admin);
+        this.backup = backup;
+        this.saved = saved;
+        this.name = saved.name();
+        this.target = target;
+        this.report = report;
+    }
+
+    SavedShard saved() {
+        return saved;
+    }
+
+    /**
+     * Checks that the shard can be restored, and changes nothing.
+     *
+     * @param earlier the progress of an earlier restore of this backup
+     * @return false if nothing is left to do
+     */
+    boolean plan(Optional<ShardRecord> existing, Optional<Mark> earlier, boolean files) {
+        if (existing.isPresent()) {
+            record = existing.get();
+            mark = earlier.filter(this::isOfRecord).orElseThrow(this::exists);
+            request = target.request(saved, record.descriptor().consensus());
+        } else if (!planCreation(earlier.isPresent())) {
+            return false;
+        }
+        boolean needsFiles = files && mark.files() < saved.files().size();
+        if (needsFiles && target.fit(saved.files().get(0).form()).isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "shard " + name + " has striped files, which need two nodes; add a node, or pass --without-files");
+        }
+        if (mark.stage() != Stage.PLANNED) {
+            report.warn("shard " + name
+                    + " was restored earlier, and keeps what was written since; remove it to restore it again");
+        }
+        return needsFiles || mark.stage() != Stage.CONFIGURED;
+    }
+
+    /** Another command may have created the shard between the mark and the reservation. */
+    private boolean isOfRecord(Mark found) {
+        return found.group().equals(record.descriptor().chunkGroupId())
+                && record.state() != ShardInfo.State.REMOVING
+                && (found.stage() != Stage.PLANNED
+                        || record.firstState().isPresent() == saved.state().isPresent());
+    }
+
+    private AdminException exists() {
+        return new AdminException(
+                "EXISTS",
+                "shard " + name + " exists, and a restore overwrites nothing; choose other shards with --shards,"
+                        + " or remove it if you do not need its data");
+    }
+
+    private boolean planCreation(boolean restoredEarlier) {
+        Consensus engine = saved.descriptor().consensus();
+        try {
+            planWith(engine);
+        } catch (AdminException e) {
+            if (e.error().equals("SPLIT") && restoredEarlier) {
+                report.warn("shard " + name + " is left out, because it was split after its restore");
+                return false;
+            }
+            Map<String, String> options = new TreeMap<>(engine.options());
+            if (!e.error().equals("REFUSED") || options.remove(Consensus.CODING) == null) {
+                throw e;
+            }
+            planWith(new Consensus(engine.engine(), options));
+            report.warn("shard " + name + " gets no erasure coding: " + e.getMessage());
+        }
+        int voters = RestoreTarget.voters(saved).size();
+        if (record.descriptor().peers().size() < voters) {
+            report.warn(
+                    "shard " + name + " gets " + record.descriptor().peers().size() + " of its " + voters + " voters");
+        }
+        mark = new Mark(name, backup.manifest().id(), record.descriptor().chunkGroupId(), Stage.PLANNED, 0);
+        return true;
+    }
+
+    private void planWith(Consensus engine) {
+        request = target.request(saved, engine);
+        ShardOps.Created dryRun = calls.onMetadata(ShardOps.CREATE, request.on(request.nodes(), true));
+        if (!dryRun.planned()) {
+            throw exists();
+        }
+        record = dryRun.record();
+        new EngineChecks(calls).checkMembers(record.descriptor(), calls.deadline());
+    }
+
+    private void store(Mark next) {
+        calls.onMetadata(BackupOps.MARK, next);
+        mark = next;
+    }
+
+    /** The mark comes first, so that a repeated restore recognizes the shard. */
+    void reserve() {
+        if (mark.stage() == Stage.PLANNED) {
+            store(mark);
+            record = new ShardCreation(calls, report::progress).reserve(request, calls.deadline());
+            if (!isOfRecord(mark)) {
+                throw exists();
+            }
+        }
+    }
+
+    void load(boolean nodesMayRead) throws IOException {
+        if (record.awaitsState()) {
+            SavedState state = saved.state().orElseThrow();
+            report.progress("loading shard " + name + ", " + Amount.size(state.sizeBytes()));
+            restoreOf(state, Optional.of(backup.placeOf(state)).filter(place -> nodesMayRead))
+                    .load(record);
+        }
+    }
+
+    private ShardRestore restoreOf(SavedState state, Optional<String> place) throws IOException {
+        LongConsumer progress = report.bytes("loaded");
+        return new ShardRestore(
+                admin, backup.open(state), place, ArchiveRestore.Until.END, (lsn, bytes) -> progress.accept(bytes));
+    }
+
+    void open() throws IOException {
+        if (mark.stage() != Stage.PLANNED) {
+            return;
+        }
+        report.progress("starting shard " + name);
+        awaitMembers();
+        if (saved.state().isEmpty()) {
+            new ShardCreation(calls, line -> {}).create(request);
+        } else if (request.standby() && !saved.standby()) {
+            promote(saved.state().get());
+        }
+        store(mark.at(Stage.OPEN));
+    }
+
+    private void awaitMembers() {
+        long deadline = calls.deadline()
+                + NANOS_PER_BYTE * saved.state().map(SavedState::sizeBytes).orElse(0L);
+        calls.eventually(
+                deadline,
+                "shard " + name,
+                () -> calls.onMetadata(ShardOps.LIST, new ShardOps.Find(Optional.of(name.value()))).shards().stream()
+                        .filter(now -> now.descriptor().shard().equals(name) && now.state() == ShardInfo.State.ACTIVE)
+                        .findAny()
+                        .orElseThrow(() -> new AdminException(
+                                "BEHIND",
+                                "the members of shard " + name + " have not opened it; see 'quorate status'")));
+        calls.awaitLeaderOrMaster(name, deadline);
+    }
+
+    private void promote(SavedState state) throws IOException {
+        try {
+            restoreOf(state, Optional.empty()).open(record);
+        } catch (AdminException e) {
+            if (!e.error().equals(ShardRestore.COMPLETE)) {
+                throw e;
+            }
+        }
+    }
+
+    /** Restores the witness, the observers and the tiering policy. */
+    void configure() throws IOException {
+        if (mark.stage() == Stage.CONFIGURED) {
+            return;
+        }
+        addMembers(Role.WITNESS);
+        addMembers(Role.OBSERVER);
+        if (saved.standby()) {
+            report.warn("shard " + name + " is a standby, and takes no writes; attach, promote or remove it");
+        } else if (saved.tiering().isPresent()) {
+            restoreTiering(saved.tiering().get());
+        }
+        if (!saved.slots().isEmpty()) {
+            report.warn("shard " + name + " had the slots " + saved.slots()
+                    + "; set up their readers, standbys or archives again");
+        }
+        store(mark.at(Stage.CONFIGURED));
+    }
+
+    private void addMembers(Role role) {
+        List<Peer> wanted = saved.descriptor().peers().stream()
+                .filter(peer -> peer.role() == role)
+                .toList();
+        for (int i = 0; i < wanted.size(); i++) {
+            List<Peer> members = admin.typed().leader(name).peers();
+            if (members.stream().filter(peer -> peer.role() == role).count() <= i) {
+                target.freeNode(wanted.get(i).id().node(), members)
+                        .ifPresentOrElse(
+                                node -> admin.addPeer(name, node.address(), role),
+                                () -> report.warn("shard " + name + " has no node left for its "
+                                        + role.name().toLowerCase(Locale.ROOT)));
+            }
+        }
+    }
+
+    private void restoreTiering(TierPolicy policy) throws IOException {
+        Optional<StripeForm> form = fit(policy.form(), "old log");
+        try (ClusterObjects objects = admin.objects(name)) {
+            if (form.isPresent() && objects.list().tiering().isEmpty()) {
+                objects.store().tier(Optional.of(new TierPolicy(form.get(), policy.keepBytes())));
+            }
+        }
+    }
+
+    private Optional<StripeForm> fit(StripeForm form, String use) {
+        Optional<StripeForm> fitted = target.fit(form);
+        if (!fitted.equals(Optional.of(form))) {
+            report.warn("there are too few nodes for " + form.redundancy() + ", so shard " + name + " keeps " + use
+                    + " as "
+                    + fitted.map(narrower -> narrower.redundancy().toString()).orElse("copies"));
+        }
+        return fitted;
+    }
+
+    void restoreFiles() throws IOException {
+        List<SavedFile> files =
+                saved.files().subList(mark.files(), saved.files().size());
+        if (files.isEmpty()) {
+            return;
+        }
+        if (admin.typed().leader(name).isStandby()) {
+            report.lacks("standby " + name + " cannot take its striped files; promote it, and repeat this command");
+            return;
+        }
+        try (ClusterObjects objects = admin.objects(name)) {
+            ObjectBatch batch = objects.store().batch();
+            for (SavedFile file : files) {
+                if (objects.store().find(file.name()).isEmpty()) {
+                    report.progress("writing striped file " + name + ":" + file.name());
+                    NewObject wanted = new NewObject(
+                            file.name(), fit(file.form(), "such files").orElseThrow(), Optional.empty());
+                    batch.write(wanted, backup.open(file, report.bytes("written")), file.sizeBytes());
+                }
+                store(mark.withNextFile());
+            }
+        }
+    }
+}

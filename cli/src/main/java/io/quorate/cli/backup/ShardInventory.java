@@ -1,0 +1,72 @@
+package io.quorate.cli.backup;
+
+import io.quorate.statemachine.cluster.metadata.ShardInfo.State;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.route.Route;
+import io.quorate.wal.ship.LogHistory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * The routes of a cluster, and the shards that a backup must hold.
+ *
+ * @param loading the shards that are being restored, and have no state yet
+ */
+record ShardInventory(Map<String, Route> routes, List<Source> shards, List<ShardId> loading) {
+    /**
+     * A shard in its current role. Its copy is outdated once any of this changes: the half of a split that was copied as a standby may lack
+     * keys that the route now sends to it.
+     */
+    record Source(ShardId name, UUID group, boolean standby, LogHistory history, List<String> routes) {
+        private boolean isBeingSplitInto(Source half) {
+            return standby
+                    && !routes.isEmpty()
+                    && half.routes.isEmpty()
+                    && history.life() > 0
+                    && (history.equals(half.history) || history.isContinuedBy(half.history));
+        }
+    }
+
+    static ShardInventory read(ClusterCalls calls) {
+        Map<String, Route> routes =
+                calls.onMetadata(ShardOps.ROUTES, AdminOperation.EMPTY).routes();
+        List<Source> shards = new ArrayList<>();
+        List<ShardId> loading = new ArrayList<>();
+        for (ShardRecord record : calls.shards(calls.deadline())) {
+            ShardId name = record.descriptor().shard();
+            List<String> routed = routes.keySet().stream()
+                    .filter(route -> routes.get(route).shards().contains(name))
+                    .sorted()
+                    .toList();
+            // The routes of a split shard change one after the other.
+            boolean replaced = record.split() && routed.isEmpty();
+            if (record.awaitsState()) {
+                loading.add(name);
+            } else if (!name.equals(ShardId.METADATA) && record.state() != State.REMOVING && !replaced) {
+                ReplicaStatus status = calls.awaitLeaderOrMaster(name, calls.deadline());
+                LogHistory history = status.history().map(LogHistory::decode).orElse(LogHistory.NONE);
+                shards.add(new Source(name, record.descriptor().groupId(), status.isStandby(), history, routed));
+            }
+        }
+        return new ShardInventory(routes, shards, loading);
+    }
+
+    /** Returns whether a split has stopped the shard's writes, and has not changed its route yet. */
+    boolean isBeingSplit(Source shard) {
+        return shards.stream().anyMatch(shard::isBeingSplitInto);
+    }
+
+    /** A restore undoes an unfinished split: the routed shard takes writes again, and its halves do not. */
+    boolean restoresAsStandby(Source shard) {
+        return shard.standby()
+                ? !isBeingSplit(shard)
+                : shards.stream().anyMatch(whole -> whole.isBeingSplitInto(shard));
+    }
+}

@@ -1,0 +1,131 @@
+package io.quorate.cli.backup;
+
+import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchivePiece;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.ship.ShippedState;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Streams a state from one replica into an archive. A second thread stores each object while the next one arrives. */
+final class StateDownload implements AutoCloseable {
+    /** The error of a copy that broke off. */
+    static final String BROKEN = "FAILED";
+
+    private static final Logger log = LoggerFactory.getLogger(StateDownload.class);
+    /** Leaves room for the page that fills the object. */
+    private static final int BUFFER_BYTES = BackupFolder.OBJECT_BYTES + (2 << 20);
+
+    private final ClusterCalls calls;
+    private final ShardId shard;
+    private final String address;
+    private final LogOps.Snapshot id;
+    private final ExecutorService writer = Executors.newSingleThreadExecutor(DaemonThreads.named("backup-writer"));
+    private CompletableFuture<Void> writing = CompletableFuture.completedFuture(null);
+    /** Comes with the last record. */
+    private Optional<ShippedState.Copy> copy = Optional.empty();
+
+    private StateDownload(ClusterCalls calls, ShardId shard, String address, LogOps.Snapshot id) {
+        this.calls = calls;
+        this.shard = shard;
+        this.address = address;
+        this.id = id;
+    }
+
+    /** Returns nothing if the shard has no state yet. */
+    static Optional<StateDownload> begin(ClusterCalls calls, ShardId shard, String address) {
+        return calls.call(address, BackupOps.BEGIN, new LogOps.Of(shard))
+                .copy()
+                .map(id -> new StateDownload(calls, shard, address, id));
+    }
+
+    /** Returns the number of bytes. */
+    long writeTo(Archive archive, LongConsumer progress) throws IOException {
+        // Encryption authenticates this name, so no object of another copy can take the place of one of these.
+        Archive.PieceWriter piece = archive.begin(ArchivePiece.Kind.STATE, Long.toHexString(id.id()));
+        long sizeBytes = 0;
+        while (copy.isEmpty()) {
+            Encoder object = new Encoder(BUFFER_BYTES);
+            while (copy.isEmpty() && object.view().length() < BackupFolder.OBJECT_BYTES) {
+                Bytes page = nextPage();
+                object.raw(page);
+                sizeBytes += page.length();
+                progress.accept(sizeBytes);
+            }
+            awaitWritten();
+            writing = CompletableFuture.runAsync(() -> put(piece, object.view()), writer);
+        }
+        awaitWritten();
+        ShippedState.Copy state = copy.get();
+        long millis = state.clusterTimeMillis();
+        if (!piece.finish(new Archive.Content(state.lsn(), state.lsn(), millis, millis, state.history()))) {
+            throw new IOException("another command has written the copy of shard " + shard);
+        }
+        return sizeBytes;
+    }
+
+    /** A page is empty while the node prepares its state. No call is repeated, because the node gives each page only once. */
+    private Bytes nextPage() {
+        try {
+            Bytes page = calls.fetch(address, BackupOps.READ, id);
+            for (int at = 0; at < page.length(); ) {
+                LogRecord record = LogRecord.decode(page, at);
+                if (ShippedState.isLast(record.payload())) {
+                    copy = Optional.of(ShippedState.decode(record.payload()).copy());
+                }
+                at += record.length();
+            }
+            return page;
+        } catch (AdminException | CorruptFormatException e) {
+            throw new AdminException(BROKEN, "the copy of shard " + shard + " broke off: " + e.getMessage(), e);
+        }
+    }
+
+    private static void put(Archive.PieceWriter piece, Bytes object) {
+        try {
+            piece.put(object);
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private void awaitWritten() throws IOException {
+        try {
+            writing.join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        writer.shutdown();
+        writing.exceptionally(reportedOrUnneeded -> null).join();
+        try {
+            if (copy.isEmpty()) {
+                calls.call(address, LogOps.END_SNAPSHOT, id);
+            }
+        } catch (AdminException e) {
+            log.debug("[{}] the node ends the copy after its own timeout", shard, e);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.quorate.cli.backup;
+
+import io.quorate.cli.backup.BackupManifest.SavedFile;
+import io.quorate.cli.backup.BackupManifest.SavedShard;
+import io.quorate.cli.backup.BackupManifest.SavedState;
+import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.Failures;
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchivePiece;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/** A finished backup, whose manifest is intact. */
+public final class StoredBackup {
+    private final int number;
+    private final BackupFolder folder;
+    private final BackupManifest manifest;
+
+    StoredBackup(int number, BackupFolder folder, BackupManifest manifest) {
+        this.number = number;
+        this.folder = folder;
+        this.manifest = manifest;
+    }
+
+    public int number() {
+        return number;
+    }
+
+    public BackupManifest manifest() {
+        return manifest;
+    }
+
+    /** Returns the place of a state, as {@code quorate restore --archive} takes it. */
+    public String placeOf(SavedState state) {
+        return folder.below(state.path()).toString();
+    }
+
+    Archive open(SavedState state) throws IOException {
+        return Archive.find(folder.below(state.path()).content())
+                .filter(archive -> archive.manifest().identity().equals(state.identity()))
+                .orElseThrow(() -> new IOException(
+                        "the manifest in " + state.path() + " is missing, or belongs to another backup"));
+    }
+
+    InputStream open(SavedFile file, LongConsumer progress) {
+        return new SavedFileInput(folder.below(file.path()).content(), file, progress);
+    }
+
+    /**
+     * Reads all objects of these shards.
+     *
+     * @throws IOException naming each shard that has a missing or damaged object
+     */
+    public void verify(List<SavedShard> shards, BackupReport report) throws IOException {
+        List<String> problems = new ArrayList<>();
+        for (SavedShard shard : shards) {
+            report.progress("checking shard " + shard.name() + ", " + Amount.size(shard.sizeBytes()));
+            try {
+                verify(shard, report.bytes("checked"));
+            } catch (IOException e) {
+                problems.add("shard " + shard.name() + ": " + Failures.text(e));
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new IOException(folder + " is damaged or unreadable: " + String.join("; ", problems));
+        }
+    }
+
+    private void verify(SavedShard shard, LongConsumer progress) throws IOException {
+        long[] read = {0};
+        if (shard.state().isPresent()) {
+            Archive archive = open(shard.state().get());
+            for (ArchivePiece piece : archive.manifest().pieces()) {
+                archive.read(piece, record -> progress.accept(read[0] += record.length()));
+            }
+        }
+        for (SavedFile file : shard.files()) {
+            read[0] +=
+                    open(file, bytes -> progress.accept(read[0] + bytes)).transferTo(OutputStream.nullOutputStream());
+        }
+    }
+}

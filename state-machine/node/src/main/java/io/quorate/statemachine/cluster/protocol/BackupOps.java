@@ -1,0 +1,58 @@
+package io.quorate.statemachine.cluster.protocol;
+
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
+import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
+
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The operations of {@code quorate backup}. */
+@SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
+public final class BackupOps {
+    /** Goes to a shard's leader, or to any replica of a gossip shard. {@link LogOps#END_SNAPSHOT} cancels the copy. */
+    public static final AdminOperation<LogOps.Of, Begun> BEGIN = new AdminOperation<>(
+            "backup.begin", LogOps.Of.class, Begun.class, Access.OPERATOR, AdminOperation.Effect.PROBE);
+    /** Answers once with the next records of kind {@code STATE}, or with no bytes if they are not ready yet. */
+    public static final AdminOperation<LogOps.Snapshot, Bytes> READ =
+            read("backup.read", LogOps.Snapshot.class, Bytes.class, Access.OPERATOR);
+
+    // These go to the leader of the metadata shard.
+    public static final AdminOperation<Empty, Marks> MARKS =
+            read("restore.marks", Empty.class, Marks.class, Access.OPERATOR);
+    public static final AdminOperation<Mark, Empty> MARK = change("restore.mark", Mark.class, Empty.class);
+
+    /** @param copy empty if the shard has no state yet */
+    public record Begun(Optional<LogOps.Snapshot> copy) {}
+
+    /** How far the restore of a shard has come. */
+    public enum Stage {
+        PLANNED,
+        OPEN,
+        CONFIGURED
+    }
+
+    /**
+     * The progress of a restore, which the metadata keeps so that no step is done twice. That of {@code meta} is about routes and failover.
+     *
+     * @param group the chunk group of the restored shard, which tells it from a later one of the same name
+     * @param files how many of its striped files are restored
+     */
+    public record Mark(ShardId shard, UUID backup, UUID group, Stage stage, int files) {
+        public Mark at(Stage reached) {
+            return new Mark(shard, backup, group, reached, files);
+        }
+
+        public Mark withNextFile() {
+            return new Mark(shard, backup, group, stage, files + 1);
+        }
+    }
+
+    public record Marks(List<Mark> marks) {}
+
+    private BackupOps() {}
+}
