@@ -163,7 +163,7 @@ launch() {
     set -- ${QUORATE_JAVA_OPTS:-} -jar "$installation/quorate.jar" "$@"
     # Short commands start fastest with the quick compiler only; long-running ones need both compilers.
     case $command in
-        node | bench) ;;
+        node | bench | backup) ;;
         *) choose_quick_options && set -- $quick "$@" ;;
     esac
     # The JVM ignores a class archive that another JVM made, and would say so at each command.

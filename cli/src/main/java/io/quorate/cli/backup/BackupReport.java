@@ -2,34 +2,36 @@ package io.quorate.cli.backup;
 
 import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Output;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Tells the operator how a command progresses, and collects what the operator has to know afterwards. */
 public final class BackupReport {
-    private final Output output;
+    private final Consumer<String> progress;
+    private final Consumer<String> notes;
     private final Set<String> warnings = new LinkedHashSet<>();
     private boolean partial;
 
-    public BackupReport(Output output) {
-        this.output = output;
+    public BackupReport(Consumer<String> progress, Consumer<String> notes) {
+        this.progress = progress;
+        this.notes = notes;
     }
 
     void progress(String line) {
-        output.progress(line);
+        progress.accept(line);
     }
 
     /** Returns a receiver for the number of bytes that one step has handled so far. */
     LongConsumer bytes(String verb) {
-        return ByteProgress.of(output, verb);
+        return ByteProgress.of(progress, verb);
     }
 
     void warn(String warning) {
         if (warnings.add(warning)) {
-            output.note("warning: " + warning);
+            notes.accept("warning: " + warning);
         }
     }
 

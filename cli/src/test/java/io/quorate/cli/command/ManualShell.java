@@ -131,7 +131,9 @@ final class ManualShell implements AutoCloseable {
     }
 
     private CommandRun command(String line) {
-        String timeout = line.startsWith(QUORATE + "certs ") ? "" : " --timeout 5m";
+        String timeout = line.startsWith(QUORATE + "certs ") || line.startsWith(QUORATE + "backup verify ")
+                ? ""
+                : " --timeout 5m";
         String[] words = Arrays.stream((line.substring(QUORATE.length()) + timeout).split(" +"))
                 .map(word -> word.startsWith("$") ? variables.get(word.substring(1)) : word)
                 .toArray(String[]::new);

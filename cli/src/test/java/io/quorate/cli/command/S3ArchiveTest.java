@@ -139,6 +139,25 @@ class S3ArchiveTest {
     }
 
     @Test
+    void anEncryptedBackupIsRestoredOntoAnotherCluster() throws IOException {
+        String there = " s3://bucket/backups --s3-endpoint " + endpoint + " --key "
+                + Files.writeString(directory.resolve("key"), "ab".repeat(32));
+        try (BackupCluster old = new BackupCluster(directory.resolve("old"), 1)) {
+            old.run("shards create orders");
+            old.run("kv put orders k secret");
+            old.run("backup create" + there);
+        }
+        ArchiveStore store = store("backups");
+        for (String name : store.list("")) {
+            assertThat(store.get(name).utf8()).startsWith("QENC").doesNotContain("secret");
+        }
+        try (BackupCluster fresh = new BackupCluster(directory.resolve("new"), 1)) {
+            fresh.run("backup restore" + there);
+            assertThat(fresh.run("kv get orders k")).isEqualTo("secret");
+        }
+    }
+
+    @Test
     void ofTwoWritersThatRaceForAVersionOfTheManifestExactlyOneHasItsWay() throws Exception {
         ArchiveStore one = store("race");
         ArchiveStore other = store("race");

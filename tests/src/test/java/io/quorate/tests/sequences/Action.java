@@ -26,7 +26,12 @@ record Action(
     }
 
     static List<Action> all() {
-        return Stream.of(FaultActions.ALL, ClusterActions.ALL, RebalanceActions.ALL, StandbyActions.ALL)
+        return Stream.of(
+                        FaultActions.ALL,
+                        ClusterActions.ALL,
+                        RebalanceActions.ALL,
+                        StandbyActions.ALL,
+                        BackupActions.ALL)
                 .flatMap(List::stream)
                 .toList();
     }

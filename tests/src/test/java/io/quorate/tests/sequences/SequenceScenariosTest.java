@@ -16,6 +16,11 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void shardsAreRestoredFromBackupsInPlace() {
+        check("backup", "init 2 2; create s paxos a1,a2 own; create t gossip a1,a2; backup s; backup t; backup t");
+    }
+
+    @Test
     void aRecreatedStandbyDoesNotLoseItsArbiterUnnoticed() {
         check("lost-arbiter", "init 1 1; create s paxos a1; standby s; arbiter s; recreate-standby s");
     }

@@ -79,7 +79,7 @@ public final class BackupCommand extends CommandGroup {
 
         @Override
         public final Integer call() throws IOException {
-            BackupReport report = new BackupReport(output);
+            BackupReport report = new BackupReport(output::progress, output::note);
             run(storage.backups(place, report), report);
             return report.exitCode().status();
         }

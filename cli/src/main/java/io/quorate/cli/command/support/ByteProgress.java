@@ -21,7 +21,11 @@ public final class ByteProgress implements LongConsumer {
 
     /** @param verb what was done with the bytes, such as "read" */
     public static ByteProgress of(Output output, String verb) {
-        return new ByteProgress(size -> output.progress(size + " " + verb + " so far"), System::nanoTime);
+        return of(output::progress, verb);
+    }
+
+    public static ByteProgress of(Consumer<String> lines, String verb) {
+        return new ByteProgress(size -> lines.accept(size + " " + verb + " so far"), System::nanoTime);
     }
 
     @Override

@@ -1,0 +1,135 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("integration")
+class BackupCommandsTest {
+    private static final Path FIXTURE = Path.of("src/test/backups/version-1");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aBackupThatOverlapsASplitLosesNoKey() throws IOException {
+        Path place = directory.resolve("backups");
+        try (BackupCluster old = new BackupCluster(directory.resolve("old"), 1)) {
+            old.run("shards create whole");
+            old.apply("routes: {users: {ranges: [{shard: whole}]}}");
+            old.run("kv put users ann 1");
+            old.run("kv put users zoe 2");
+            old.run("standby create left");
+            old.run("standby create right");
+
+            // The halves are copied first, while they are still empty.
+            CommandRun overlapping = old.attempt("backup create " + place, line -> {
+                if (line.startsWith("copying shard whole")) {
+                    handOver(old);
+                    old.run("backup create " + directory.resolve("midway"));
+                    old.apply("routes: {users: {ranges: [{to: m, shard: left}, {from: m, shard: right}]}}");
+                }
+            });
+            assertThat(overlapping.status()).as(overlapping.toString()).isZero();
+        }
+        assertRestoresUsers(place, "left");
+        assertRestoresUsers(directory.resolve("midway"), "whole");
+    }
+
+    private static void handOver(BackupCluster cluster) {
+        List<String> halves = List.of("left", "right");
+        halves.forEach(half ->
+                cluster.run("standby attach whole " + cluster.address(1) + " --as " + half + " --name " + half));
+        cluster.run("standby demote whole --yes");
+        for (String half : halves) {
+            await().atMost(BackupCluster.TIMEOUT).until(() -> cluster.replicas(half)
+                    .get(0)
+                    .status()
+                    .applied()
+                    .equals(cluster.replicas("whole").get(0).status().applied()));
+            cluster.run("standby promote --yes " + half);
+        }
+    }
+
+    private void assertRestoresUsers(Path place, String owner) throws IOException {
+        try (BackupCluster fresh = new BackupCluster(directory.resolve(owner), 1)) {
+            fresh.run("backup restore " + place);
+            assertThat(Stream.of("left", "whole").filter(shard -> fresh.replicas(shard).stream()
+                            .anyMatch(replica -> !replica.shipping().standing().standby())))
+                    .as("the writable side")
+                    .containsExactly(owner);
+            assertThat(fresh.run("kv get users ann") + fresh.run("kv get users zoe"))
+                    .isEqualTo("12");
+            fresh.run("kv put users ann 3");
+        }
+    }
+
+    @Test
+    void version1IsRestoredAndADamagedCopyCreatesNothing() throws IOException {
+        Path damaged = directory.resolve("damaged");
+        ArchiveStore original = new DirectoryArchiveStore(FIXTURE);
+        for (String name : original.list("")) {
+            boolean lost = name.contains("/orders.") && name.endsWith("/000000");
+            new DirectoryArchiveStore(damaged).putIfAbsent(name, lost ? Bytes.EMPTY : original.get(name));
+        }
+        try (BackupCluster fresh = new BackupCluster(directory.resolve("n"), 1)) {
+            assertThat(fresh.expect(ExitCode.REFUSED, "backup restore --without-files " + damaged)
+                            .err())
+                    .contains("is damaged", "shard orders:");
+            assertThat(fresh.expect(ExitCode.REFUSED, "backup restore " + FIXTURE)
+                            .err())
+                    .contains("need two nodes");
+            assertThat(fresh.run("shards list")).doesNotContain("carts", "orders");
+
+            fresh.run("backup restore --without-files " + FIXTURE);
+            assertThat(fresh.run("kv get all apple") + fresh.run("kv get carts visits"))
+                    .isEqualTo("35");
+            assertThat(fresh.run("nodes list")).contains("rack-a");
+            await("the restored timer")
+                    .atMost(BackupCluster.TIMEOUT)
+                    .untilAsserted(() -> fresh.expect(ExitCode.NOT_FOUND, "kv get orders lease"));
+
+            fresh.start(2);
+            fresh.run("nodes add " + fresh.address(2));
+            fresh.run("backup restore " + FIXTURE);
+            fresh.run("raid get orders Notes/A.txt --save " + directory.resolve("saved"));
+            assertThat(directory.resolve("saved")).hasContent("striped");
+        }
+    }
+
+    @Test
+    @Tag("chaos")
+    void aBackupWithoutANodeRestoresRolesAndDropsCodingThatDoesNotFit() throws IOException {
+        Path place = directory.resolve("backups");
+        try (BackupCluster old = new BackupCluster(directory.resolve("old"), 5)) {
+            old.run("shards create carts --consensus gossip --nodes old4,old5");
+            old.run("shards create coded --consensus paxos --coding 3 --replicas 5");
+            old.run("shards create pair --nodes old1");
+            old.run("peers add pair --role witness " + old.address(2));
+            old.run("standby create spare --nodes old1");
+            old.run("kv put coded k v");
+            old.stop(5);
+            assertThat(old.expect(ExitCode.PARTLY, "backup create " + place).err())
+                    .contains("reached only the replica of carts on old5");
+        }
+        try (BackupCluster fresh = new BackupCluster(directory.resolve("new"), 2)) {
+            assertThat(fresh.expect(ExitCode.OK, "backup restore " + place).err())
+                    .contains("coded gets no erasure coding", "spare is a standby");
+            assertThat(fresh.run("kv get coded k")).isEqualTo("v");
+            assertThat(fresh.run("topology show")).contains("witness", "paxos");
+            fresh.run("kv put carts k v --concern all");
+            fresh.awaitHealthy();
+        }
+    }
+}
