@@ -48,6 +48,8 @@ class OptionValuesTest {
             Map.entry("--put", List.of("no-value")),
             Map.entry("--application", List.of("")),
             Map.entry("--apply-version", COUNTS),
+            Map.entry("--number", COUNTS),
+            Map.entry("--only", NAMES),
             Map.entry("--lsn", List.of("0", "-1", "x", "")),
             Map.entry("--from", List.of("0", "-1", "x", "")),
             Map.entry("--role", List.of("king", "")),

@@ -54,7 +54,7 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
                 throw new CommandFailure(
                         ExitCode.REFUSED,
                         "the backup has the route " + name
-                                + ", and the cluster uses that name otherwise; restore onto a new cluster, or only --shards");
+                                + ", and the cluster uses that name otherwise; restore onto a new cluster, or choose shards with --only");
             }
         });
     }

@@ -108,7 +108,7 @@ final class RestoredShard {
     private AdminException exists() {
         return new AdminException(
                 "EXISTS",
-                "shard " + name + " exists, and a restore overwrites nothing; choose other shards with --shards,"
+                "shard " + name + " exists, and a restore overwrites nothing; choose other shards with --only,"
                         + " or remove it if you do not need its data");
     }
 

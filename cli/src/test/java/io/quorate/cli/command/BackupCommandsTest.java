@@ -105,6 +105,10 @@ class BackupCommandsTest {
             fresh.run("backup restore " + FIXTURE);
             fresh.run("raid get orders Notes/A.txt --save " + directory.resolve("saved"));
             assertThat(directory.resolve("saved")).hasContent("striped");
+
+            fresh.run("raid delete orders Notes/A.txt --yes");
+            fresh.run("backup restore " + FIXTURE);
+            fresh.expect(ExitCode.NOT_FOUND, "raid locate orders Notes/A.txt");
         }
     }
 

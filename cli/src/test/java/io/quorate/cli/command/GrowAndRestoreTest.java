@@ -76,7 +76,7 @@ class GrowAndRestoreTest {
             assertGossipGoesOn(fresh);
 
             LOADED.forEach(shard -> fresh.run("shards remove --yes " + shard));
-            fresh.run("backup restore --number 1 --shards " + String.join(",", LOADED) + place);
+            fresh.run("backup restore --number 1 --only " + String.join(",", LOADED) + place);
             List<String> keys = IntStream.range(0, roundsBeforeFirst)
                     .mapToObj(GrowAndRestoreTest::key)
                     .toList();

@@ -37,7 +37,7 @@ final class BackupActions {
         world.ledger.release(write -> write.shard().equals(shard.name) && !before.contains(write.key()));
         shard.archive = Optional.empty();
         RuleViolation.check(
-                Waiting.until(Waiting.LIMIT, () -> world.run(world.main, "backup restore %s --shards %s", place, shard)
+                Waiting.until(Waiting.LIMIT, () -> world.run(world.main, "backup restore %s --only %s", place, shard)
                         .ok()),
                 Rule.THERE_IS_A_WAY_ON,
                 () -> "the backup of " + shard + " cannot be restored");

@@ -164,7 +164,7 @@ public final class BackupCommand extends CommandGroup {
         private ClusterOptions cluster;
 
         @Option(
-                names = "--shards",
+                names = "--only",
                 paramLabel = "SHARD",
                 split = ",",
                 description = "Restore only these, without routes, zones and failover. Default: everything.")
