@@ -53,6 +53,8 @@ class OptionValuesTest {
             Map.entry("--lsn", List.of("0", "-1", "x", "")),
             Map.entry("--from", List.of("0", "-1", "x", "")),
             Map.entry("--role", List.of("king", "")),
+            Map.entry("--only-shards", List.of("Upper", "a*b", "meta", "")),
+            Map.entry("--valid-for", List.of("0s", "soon", "9999d", "")),
             Map.entry("--concern", List.of("most", "quorum=0", "quorum=x", "")),
             Map.entry("--consistency", List.of("fresh", "bounded=-1s", "bounded=x", "session=-1", "session=x", "")),
             Map.entry("--after", List.of("7", "7.x", "")),

@@ -7,11 +7,15 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.tls.FileTrustManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,5 +74,51 @@ class CertsCommandTest {
                 .hasMessageContaining("plain text");
         assertThatThrownBy(() -> new AdminClient(Optional.empty(), Optional.of(token)))
                 .hasMessageContaining("plain text");
+    }
+
+    @Test
+    void anIssuedCertificateStillFitsItsKeyAndHostAfterARenewal() throws IOException {
+        CommandRun.run("certs init " + directory + " --nodes n1");
+        CommandRun.run("certs issue " + directory + " n4 --hosts 127.0.0.1 --valid-for 1d");
+        String snippet = "\ntls: {certificate: n4.crt, key: n4.key, ca: ca.crt}";
+        assertPrivate(directory.resolve("n4.key"));
+        assertThat(certificate("n4").getNotAfter()).isBefore(certificate("n1").getNotAfter());
+
+        CommandRun.run("certs renew " + directory + " n4 --valid-for 3653d");
+
+        assertThat(certificate("n4").getNotAfter()).isEqualTo(certificate("ca").getNotAfter());
+        assertThat(check(snippet)).returns(0, CommandRun::status).returns("", CommandRun::err);
+    }
+
+    @Test
+    void onlyTheAuthoritysOwnCertificatesAreRenewed() throws IOException {
+        CommandRun.run("certs init " + directory + " --nodes n1");
+        CommandRun.run("certs init " + directory.resolve("other") + " --nodes n1");
+        Files.copy(directory.resolve("other/n1.crt"), directory.resolve("foreign.crt"));
+        Files.writeString(
+                directory.resolve("n1.crt"), Files.readString(directory.resolve("n1.key")), StandardOpenOption.APPEND);
+
+        Map.of(
+                        "foreign",
+                        "was not issued",
+                        "ca",
+                        "belongs to an authority",
+                        "n1",
+                        "also holds a key",
+                        "absent",
+                        "no such file",
+                        "other/n1",
+                        "HOLDER has")
+                .forEach((holder, reason) -> assertThat(CommandRun.of("certs", "renew", directory.toString(), holder)
+                                .err())
+                        .contains(reason));
+        assertThat(CommandRun.of("certs", "issue", directory.toString(), "ca").err())
+                .contains("exists already");
+    }
+
+    private X509Certificate certificate(String holder) {
+        return new FileTrustManager(directory.resolve(holder + ".crt"))
+                .trusted()
+                .get(0);
     }
 }

@@ -6,7 +6,8 @@ import picocli.CommandLine.Command;
 /** The credentials of nodes and clients. */
 @Command(
         name = "certs",
-        description = "Makes trial certificates and access tokens.",
+        description = "Issues and renews certificates, and makes access tokens.",
         footer = {"  quorate certs init tls", "  quorate certs token shop --role writer --save shop.token"},
-        subcommands = {CertsInitCommand.class, CertsTokenCommand.class})
+        subcommands = {CertsInitCommand.class, CertsIssueCommand.class, CertsRenewCommand.class, CertsTokenCommand.class
+        })
 public final class CertsCommand extends CommandGroup {}

@@ -123,7 +123,7 @@ final class CertsInitCommand implements Callable<Integer> {
         return byNode;
     }
 
-    private static String checkHost(String given) {
+    static String checkHost(String given) {
         String host = given.replaceFirst("^\\[(.*)]$", "$1");
         if (IPAddress.isValid(host)) {
             return host;

@@ -7,15 +7,20 @@ import io.quorate.cli.command.support.Output;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.access.ShardRoles;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** Makes a bearer token. */
 @Command(
@@ -41,6 +46,14 @@ final class CertsTokenCommand implements Callable<Integer> {
     private AccessRole role;
 
     @Option(
+            names = "--only-shards",
+            converter = ShardPattern.class,
+            paramLabel = "PATTERN",
+            split = ",",
+            description = "Give the role only on these shards: names, or prefixes that end in *.")
+    private List<String> shards;
+
+    @Option(
             names = "--save",
             paramLabel = "FILE",
             required = true,
@@ -51,6 +64,13 @@ final class CertsTokenCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         AccessToken token = AccessToken.generate();
+        Map<String, AccessRole> roles = new TreeMap<>();
+        if (shards != null) {
+            shards.forEach(pattern -> roles.put(pattern, role));
+            if (roles.isEmpty()) {
+                throw new CommandFailure(ExitCode.USAGE, "--only-shards names no shard");
+            }
+        }
         try {
             AccessPolicy.builder().token(holder, role, token.sha256());
         } catch (IllegalArgumentException e) {
@@ -59,10 +79,32 @@ final class CertsTokenCommand implements Callable<Integer> {
         CredentialFiles files = new CredentialFiles();
         files.addSecret(file, token.secret() + "\n");
         files.write();
-        output.print(
-                new TreeMap<>(Map.of(
-                        "name", holder, "role", role.toString(), "sha256", token.sha256(), "file", file.toString())),
-                "  - {name: '%s', role: %s, sha256: '%s'}".formatted(holder, role, token.sha256()));
+        Map<String, Object> result =
+                new TreeMap<>(Map.of("name", holder, "sha256", token.sha256(), "file", file.toString()));
+        String grant = "role: " + role;
+        if (roles.isEmpty()) {
+            result.put("role", role.toString());
+        } else {
+            result.put(
+                    "shards",
+                    roles.keySet().stream().collect(Collectors.toMap(pattern -> pattern, pattern -> role.toString())));
+            grant = roles.keySet().stream()
+                    .map(pattern -> "'" + pattern + "': " + role)
+                    .collect(Collectors.joining(", ", "shards: {", "}"));
+        }
+        output.print(result, "  - {name: '%s', %s, sha256: '%s'}".formatted(holder, grant, token.sha256()));
         return ExitCode.OK.status();
+    }
+
+    static final class ShardPattern implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            try {
+                new ShardRoles(Map.of(text, AccessRole.READER));
+                return text;
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
     }
 }
