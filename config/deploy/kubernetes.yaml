@@ -1,4 +1,4 @@
-# Three nodes with mutual TLS. docs/install.md shows how to create the secret quorate-tls and to form the cluster.
+# Three nodes with mutual TLS and roles, which form their cluster by themselves. docs/install.md shows how to create the secret quorate-tls.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -18,6 +18,21 @@ data:
       certificate: /etc/quorate/tls/tls.crt
       key: /etc/quorate/tls/tls.key
       ca: /etc/quorate/tls/ca.crt
+    accessFile: /etc/quorate/template/access.yaml
+    bootstrap:
+      peers:
+        - quorate-0.quorate.@NAMESPACE@.svc.cluster.local:7001
+        - quorate-1.quorate.@NAMESPACE@.svc.cluster.local:7001
+        - quorate-2.quorate.@NAMESPACE@.svc.cluster.local:7001
+    # List each further pod here. If the first three lose their volumes, they then form no second cluster beside it.
+    seeds:
+      # - quorate-3.quorate.@NAMESPACE@.svc.cluster.local:7001
+  access.yaml: |
+    certificates:
+      node: [quorate-node]
+      operator: [operator]
+    # 'quorate certs token' prints the lines of this list.
+    tokens:
 ---
 apiVersion: v1
 kind: Service
@@ -48,9 +63,12 @@ metadata:
 spec:
   serviceName: quorate
   replicas: 3
-  # No pod is ready without a majority, so they must start together. Updates still replace one at a time.
+  # No pod is ready without a majority, so they must start together.
   podManagementPolicy: Parallel
-  minReadySeconds: 15
+  # A rolling update of parallel pods can stop one while another is down. restart-pods.sh obeys the disruption budget instead.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  # With whenScaled: Delete, scaling to zero would destroy the data.
+  persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
     matchLabels: {app.kubernetes.io/name: quorate}
   template:
@@ -81,13 +99,22 @@ spec:
             - -ec
             - |
               sed "s/@POD@/$POD/g; s/@NAMESPACE@/$NAMESPACE/g" /etc/quorate/template/node.yaml >/tmp/node.yaml
+              if ! sed 's/#.*//; /^advertise:/d' /tmp/node.yaml | grep -qF "$POD."; then
+                echo "$POD is not listed under 'seeds' in the ConfigMap quorate; add it there" >&2
+                exit 2
+              fi
+              # After 'quorate nodes remove', the pod returns as a new node, unless its volume has replicas left to salvage.
+              data=/var/lib/quorate/data
+              if [ -e $data/REMOVED ] && [ -z "$(ls -A $data/set-aside 2>/dev/null)" ]; then
+                mv -v $data "$(mktemp -d /var/lib/quorate/removed-XXXXXX)"
+              fi
               exec quorate node --config /tmp/node.yaml
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
-            # A new pod has a new IP address, so the JVM must not cache the old one for long.
+            # A new pod has a new IP address, so neither gRPC nor the JVM may cache the old one for long. Each has its own property.
             - name: QUORATE_JAVA_OPTS
-              value: -Xmx1g -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=2
+              value: -Xmx1g -XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=2 -Dsun.net.inetaddr.ttl=2
             # These are for commands that are run with kubectl exec.
             - {name: DOMAIN, value: quorate.$(NAMESPACE).svc.cluster.local}
             - {name: QUORATE_SERVER, value: "quorate-0.$(DOMAIN):7001,quorate-1.$(DOMAIN):7001,quorate-2.$(DOMAIN):7001"}

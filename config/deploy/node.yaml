@@ -10,3 +10,4 @@ tls:
   certificate: /etc/quorate/tls/tls.crt
   key: /etc/quorate/tls/tls.key
   ca: /etc/quorate/tls/ca.crt
+accessFile: /etc/quorate/access.yaml

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,12 +27,14 @@ class DeploymentFilesTest {
 
     @BeforeAll
     static void makeCertificates() throws Exception {
-        Files.copy(TestCertificates.make(temp, "tls", "EC").certificate(), temp.resolve("ca.crt"));
+        Files.copy(TestCertificates.make(temp, "n1", "EC").certificate(), temp.resolve("ca.crt"));
+        TestCertificates.make(temp, "quorate-node", "EC");
     }
 
     @Test
     void theUnitAndTheImageFitTheirNodeFile() throws IOException {
-        DaemonConfig config = parse(Files.readString(DEPLOY.resolve("node.yaml")));
+        DaemonConfig config = parse(
+                Files.readString(DEPLOY.resolve("node.yaml")), "n1", Files.readString(DEPLOY.resolve("access.yaml")));
         Path state = config.dataDirectory().getParent();
         assertThat(config.tls().orElseThrow().mutual()).isTrue();
         assertThat(Files.readAllLines(DEPLOY.resolve("quorate.service")))
@@ -45,11 +48,14 @@ class DeploymentFilesTest {
     @Test
     void theStatefulSetFitsItsNodeFile() throws IOException {
         Map<String, JsonNode> objects = kubernetesObjects();
-        DaemonConfig config = parse(objects.get("ConfigMap")
-                .at("/data/node.yaml")
-                .asText()
-                .replace("@POD@", "quorate-1")
-                .replace("@NAMESPACE@", "shop"));
+        DaemonConfig config = parse(
+                objects.get("ConfigMap")
+                        .at("/data/node.yaml")
+                        .asText()
+                        .replace("@POD@", "quorate-1")
+                        .replace("@NAMESPACE@", "shop"),
+                "quorate-node",
+                objects.get("ConfigMap").at("/data/access.yaml").asText());
         JsonNode set = objects.get("StatefulSet").path("spec");
         JsonNode pod = set.at("/template/spec");
         JsonNode container = pod.at("/containers/0");
@@ -76,6 +82,52 @@ class DeploymentFilesTest {
                 .contains(config.dataDirectory().getParent().toString());
         assertThat(pod.path("terminationGracePeriodSeconds").asLong())
                 .isGreaterThan(config.drain().toSeconds());
+        assertThat(config.bootstrap().orElseThrow().peers())
+                .hasSize(set.path("replicas").asInt())
+                .contains(config.advertise().toString());
+        assertThat(set.at("/updateStrategy/type").asText())
+                .as("a rolling update ignores the disruption budget")
+                .isEqualTo("OnDelete");
+    }
+
+    @Test
+    void aFurtherPodStartsOnlyIfTheInitialPeersWouldAskIt(@TempDir Path root) throws Exception {
+        assertThat(startPod(root, "quorate-2", template -> template)).isZero();
+        assertThat(startPod(root, "quorate-3", template -> template)).isEqualTo(2);
+        assertThat(startPod(root, "quorate-3", template -> template.replace("# - quorate-3", "- quorate-3")))
+                .isZero();
+    }
+
+    @Test
+    void aRemovedPodGetsAnEmptyDirectoryUnlessItHasSomethingToSalvage(@TempDir Path root) throws Exception {
+        Path data = Files.createDirectory(root.resolve("data"));
+        assertThat(startPod(root, "quorate-2", template -> template)).isZero();
+        Files.createFile(data.resolve("REMOVED"));
+        Path replica = Files.createDirectories(data.resolve("set-aside/orders"));
+        assertThat(startPod(root, "quorate-2", template -> template)).isZero();
+        assertThat(replica).exists();
+
+        Files.delete(replica);
+        assertThat(startPod(root, "quorate-2", template -> template)).isZero();
+        assertThat(data).doesNotExist();
+        assertThat(root).isDirectoryRecursivelyContaining("glob:**/removed-*/data/REMOVED");
+    }
+
+    /** Runs the pod's script up to the start of the node, and returns its exit code. */
+    private static int startPod(Path root, String pod, UnaryOperator<String> edit) throws Exception {
+        Map<String, JsonNode> objects = kubernetesObjects();
+        Files.writeString(
+                root.resolve("template"),
+                edit.apply(objects.get("ConfigMap").at("/data/node.yaml").asText()));
+        String script = objects.get("StatefulSet")
+                .at("/spec/template/spec/containers/0/command/2")
+                .asText()
+                .replace("/etc/quorate/template/node.yaml", "template")
+                .replaceAll("/tmp|/var/lib/quorate", ".")
+                .replace("exec quorate", ":");
+        ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script).directory(root.toFile());
+        shell.environment().putAll(Map.of("POD", pod, "NAMESPACE", "shop"));
+        return shell.start().waitFor();
     }
 
     @Test
@@ -89,8 +141,12 @@ class DeploymentFilesTest {
         assertThat(set.path("serviceName")).isEqualTo(objects.get("Service").at("/metadata/name"));
     }
 
-    private static DaemonConfig parse(String text) throws IOException {
-        return ConfigFile.read(Files.writeString(temp.resolve("node.yaml"), text.replace("/etc/quorate/tls/", "")));
+    private static DaemonConfig parse(String text, String certificate, String policy) throws IOException {
+        Path access = Files.writeString(temp.resolve("access.yaml"), policy);
+        String local = text.replaceAll("/etc/quorate/(\\w+/)?", "").replace("tls.", certificate + ".");
+        DaemonConfig config = ConfigFile.read(Files.writeString(temp.resolve("node.yaml"), local));
+        assertThat(config.accessFile()).contains(access);
+        return config;
     }
 
     private static Map<String, JsonNode> kubernetesObjects() throws IOException {

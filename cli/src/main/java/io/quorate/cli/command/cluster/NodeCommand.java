@@ -82,6 +82,7 @@ public final class NodeCommand implements Callable<Integer> {
                     .put("incarnation", daemon.node().identity().incarnation().toString())
                     .put("pid", ProcessHandle.current().pid());
             output.tell(started, "node " + config.node() + " runs at " + config.listen());
+            SystemdReadiness.report(daemon.server(), stop);
             stop.await();
             LogSetup.tellOfNoPeers();
         } catch (ApplicationJarException e) {
