@@ -14,6 +14,7 @@ import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.access.ShardRoles;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
@@ -305,6 +306,35 @@ class HttpAccessTest {
             events.next();
             grant("anyone");
             assertThat(events.nextNamed("end").data().path("status").asInt()).isEqualTo(401);
+        }
+    }
+
+    @Test
+    void aRoleOnOneShardOpensOnlyTheRoutesOfThatShard() {
+        for (AccessRole role : List.of(AccessRole.READER, AccessRole.WRITER, AccessRole.OPERATOR)) {
+            server.node()
+                    .access()
+                    .update(AccessPolicy.builder()
+                            .certificate("n1", AccessRole.NODE)
+                            .certificateOnShards("ann", new ShardRoles(Map.of("m*", role)))
+                            .build());
+            TABLE.lines().filter(row -> !row.startsWith("anyone")).forEach(row -> checkShards(role, row.split(" ")));
+        }
+    }
+
+    /** The shard 'mine' does not exist, so an admitted request changes nothing. */
+    private static void checkShards(AccessRole role, String[] row) {
+        boolean inBody = row[2].matches(".*/(failover|promote|demote)");
+        boolean ofOneShard =
+                inBody || row[2].contains("{shard}") && (!row[0].equals("operator") || row[2].contains("/slots"));
+        for (String shard : List.of("mine", "orders", "meta")) {
+            String path = row[2].replace("{shard}", shard).replaceAll("\\{\\w+}", "n1");
+            String body = inBody ? "{'shard':'" + shard + "'}" : "{}";
+            Exchange answer = withCertificate.json(row[1], path, row[1].matches("POST|PATCH") ? body : "");
+            boolean admitted = ofOneShard && shard.equals("mine") && role.includes(AccessRole.parse(row[0]));
+            assertThat(answer.status())
+                    .as("%s %s %s as %s: %s", row[1], path, body, role, answer.text())
+                    .isIn(admitted ? List.of(400, 404) : List.of(403));
         }
     }
 }

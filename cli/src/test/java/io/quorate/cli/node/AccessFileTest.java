@@ -7,12 +7,15 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
+import io.quorate.statemachine.access.Caller;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,5 +80,50 @@ class AccessFileTest {
                 .contains(AccessPolicy.builder()
                         .certificate("a", AccessRole.WRITER)
                         .build());
+    }
+
+    @Test
+    void theMostSpecificNameAndShardDecideTheRole() throws IOException {
+        AccessPolicy policy = AccessFile.read(write("""
+        certificates:
+          operator: ['*']
+          reader: [reports]
+          shards:
+            checkout: {'shop-*': writer, shop-prices: reader}
+            reports: {'*': operator}
+        """), Optional.empty());
+        Caller checkout = policy.ofCertificate(new X500Principal("CN=checkout"));
+        Caller reports = policy.ofCertificate(new X500Principal("CN=reports"));
+
+        assertThat(checkout.role()).isEmpty();
+        assertThat(checkout.shards().on(new ShardId("shop-1"))).contains(AccessRole.WRITER);
+        assertThat(checkout.shards().on(new ShardId("shop-prices"))).contains(AccessRole.READER);
+        assertThat(checkout.shards().on(new ShardId("shop"))).isEmpty();
+        assertThat(reports.role()).contains(AccessRole.READER);
+        assertThat(reports.has(AccessRole.OPERATOR, new ShardId("shop"))).isTrue();
+        assertThat(reports.has(AccessRole.OPERATOR, ShardId.METADATA)).isFalse();
+    }
+
+    @Test
+    void rolesOnShardsThatWouldNotDoWhatTheySayAreRefused() throws IOException {
+        Path file = write("""
+        certificates:
+          writer: [a]
+          shards:
+            a: {orders: reader}
+            b: {meta: reader, 'x*y': reader, orders: node}
+        tokens:
+          - {name: c, role: writer, shards: {}, sha256: abc}
+          - {name: d, role: writer, shards: [orders], sha256: abc}
+        """);
+
+        assertThatThrownBy(() -> AccessFile.read(file, Optional.empty()))
+                .hasMessageContainingAll(
+                        "cannot restrict the role writer",
+                        "'meta' is open only",
+                        "'x*y' is neither",
+                        "not node",
+                        ":7: 'shards' lists no shard",
+                        ":8: 'tokens.shards' is a section");
     }
 }

@@ -3,11 +3,14 @@ package io.quorate.statemachine.route;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
 import io.quorate.topology.route.KeyRanges;
 import io.quorate.topology.route.KeyRanges.Range;
 import io.quorate.topology.route.Route;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +25,16 @@ public final class RouteJson {
     private static final String ENDED = "ended";
 
     private RouteJson() {}
+
+    /** Returns whether a query of the metadata reads one route and nothing else. */
+    public static boolean isLookup(Bytes query) {
+        try {
+            return KvQuery.decode(query) instanceof KvQuery.Get get
+                    && get.key().utf8().startsWith(PREFIX);
+        } catch (CorruptFormatException malformed) {
+            return false;
+        }
+    }
 
     public static ObjectNode write(Route route) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();

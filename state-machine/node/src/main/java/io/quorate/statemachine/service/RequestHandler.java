@@ -5,6 +5,7 @@ import io.quorate.statemachine.authority.GenerationFloor;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.route.RouteJson;
 import io.quorate.statemachine.wire.ClientRequest;
 import io.quorate.statemachine.wire.ClientRequest.AppendGroup;
 import io.quorate.statemachine.wire.ClientRequest.Hello;
@@ -144,8 +145,17 @@ final class RequestHandler {
         return access.isEmpty() ? Optional.empty() : access.get().refusal(needed, action, shard);
     }
 
+    /** A router reads its route from the metadata. Every role may list the routes, so it may also do that. */
+    private boolean mayReadRoutes(ShardId shard) {
+        return shard.equals(ShardId.METADATA)
+                && access.filter(call -> call.caller().hasOnAnyShard(AccessRole.READER))
+                        .isPresent();
+    }
+
     private void handleLocate(Locate locate) {
-        Optional<String> denial = denial(AccessRole.READER, "locating shard", locate.shard());
+        Optional<String> denial = mayReadRoutes(locate.shard())
+                ? Optional.empty()
+                : denial(AccessRole.READER, "locating shard", locate.shard());
         if (denial.isPresent()) {
             refuse(locate.id(), 0, denied, denial.get());
             return;
@@ -296,7 +306,12 @@ final class RequestHandler {
 
     private void handleQueries(QueryGroup group) {
         AccessRole needed = group.shard().equals(ShardId.METADATA) ? AccessRole.OPERATOR : AccessRole.READER;
-        Target target = find(group.shard(), group.life(), denial(needed, "reading shard", group.shard()));
+        boolean routes =
+                mayReadRoutes(group.shard()) && group.queries().stream().allMatch(RouteJson::isLookup);
+        Target target = find(
+                group.shard(),
+                group.life(),
+                routes ? Optional.empty() : denial(needed, "reading shard", group.shard()));
         Duration timeout = Duration.ofMillis(group.timeoutMillis());
         long id = group.firstId();
         for (Bytes query : group.queries()) {
