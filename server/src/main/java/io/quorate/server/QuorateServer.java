@@ -14,6 +14,7 @@ import io.quorate.server.metrics.HealthMetrics;
 import io.quorate.server.metrics.MembershipMetrics;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.server.metrics.PlannerMetrics;
+import io.quorate.server.metrics.UsageMetrics;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.server.net.PortBinding;
 import io.quorate.server.tls.TlsMaterial;
@@ -55,6 +56,7 @@ public final class QuorateServer implements AutoCloseable {
     private final Duration drainTimeout;
     private final HealthCheck health;
     private final MetricsPage samples;
+    private final UsageMetrics usage;
     private final MetricRegistry metrics = new ExportedRegistry();
     private final ClusterApi api = new ClusterApi();
 
@@ -71,7 +73,8 @@ public final class QuorateServer implements AutoCloseable {
         this.name = settings.node.node();
         this.drainTimeout = settings.drainTimeout;
         this.health = new HealthCheck(name);
-        this.samples = new MetricsPage(metrics, health, settings.metricsLevel, Optional::empty);
+        this.usage = new UsageMetrics(settings.node.dataDirectory());
+        this.samples = new MetricsPage(metrics, health, settings.metricsLevel, Optional::empty, Optional.of(usage));
     }
 
     /** Begins to configure a server around a node. The server starts and closes that node. */
@@ -109,6 +112,7 @@ public final class QuorateServer implements AutoCloseable {
         failover = settings.failover.map(timings -> Failover.start(opened, timings.get()));
         failover.ifPresent(started -> new HealthMetrics(metrics, started).register());
         failover.ifPresent(started -> PlannerMetrics.register(metrics, started::activity));
+        NodeModules.attach(opened, usage);
         NodeModules.attach(opened, api);
         health.watch(opened.identity().peer(), () -> opened.host().filter(host -> opened.isFormed()), opened::problem);
         log.info("[{}] started, incarnation {}", name, opened.identity().incarnation());
@@ -126,7 +130,7 @@ public final class QuorateServer implements AutoCloseable {
         ListenAddress address = settings.http.orElseThrow();
         WalEndpoint standbys = new WalEndpoint(
                 settings.node.shipping().http().map(HttpShipping::seal), () -> node.flatMap(QuorateNode::standbys));
-        MetricsPage page = new MetricsPage(metrics, health, settings.metricsLevel, api::findings);
+        MetricsPage page = new MetricsPage(metrics, health, settings.metricsLevel, api::findings, Optional.of(usage));
         List<HttpRoute> routes = new ArrayList<>(NodeRoutes.of(health, page, standbys));
         routes.addAll(api.routes());
         AccessControl whileStarting = new AccessControl(name, settings.node.access());

@@ -10,6 +10,7 @@ import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.topology.NodeId;
@@ -99,7 +100,11 @@ final class ApiViews {
             Health health,
             String reason,
             boolean maintenance,
-            boolean spare) {}
+            boolean spare,
+            String version,
+            Integer featureLevel,
+            NodeUsage.Disk disk,
+            NodeUsage.Writes writes) {}
 
     record ShardView(
             String name,

@@ -16,9 +16,10 @@ import io.quorate.server.api.ApiViews.RebuildView;
 import io.quorate.server.api.ApiViews.ShardView;
 import io.quorate.server.api.ApiViews.StandbyView;
 import io.quorate.server.api.ApiViews.TopologyView;
-import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
+import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
@@ -26,7 +27,9 @@ import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.VersionRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -35,6 +38,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** Presents a {@link ClusterStatus} as the API's topology. Pure, and used once. */
 final class TopologyAssembly {
@@ -42,12 +46,24 @@ final class TopologyAssembly {
 
     private final ClusterStatus status;
     private final Optional<FailoverPolicy> policy;
+    private final Map<String, NodeStatus> answers;
+    private final List<StandbyView> earlierStandbys;
     private final Map<String, NodeView> nodes = new TreeMap<>();
     private final Map<String, ShardView> shards = new TreeMap<>();
     private final List<StandbyView> standbys = new ArrayList<>();
     private final List<RebuildView> rebuilds = new ArrayList<>();
 
-    TopologyAssembly(ClusterStatus status, Optional<FailoverPolicy> policy) {
+    /**
+     * @param answers the nodes' own reports, by address
+     * @param earlierStandbys those of the previous topology, for shards of which no replica answers
+     */
+    TopologyAssembly(
+            ClusterStatus status,
+            Optional<FailoverPolicy> policy,
+            Map<String, NodeStatus> answers,
+            List<StandbyView> earlierStandbys) {
+        this.answers = answers;
+        this.earlierStandbys = earlierStandbys;
         this.status = status;
         this.policy = policy;
     }
@@ -75,6 +91,10 @@ final class TopologyAssembly {
 
     private NodeView node(ClusterStatus.Node node) {
         PolicyView marks = PolicyView.of(policy.orElse(FailoverPolicy.DEFAULT));
+        Optional<NodeStatus> answer = answers.values().stream()
+                .filter(own -> own.node().value().equals(node.name()))
+                .findFirst();
+        Optional<NodeUsage> usage = answer.flatMap(NodeStatus::usage);
         return new NodeView(
                 node.name(),
                 node.address(),
@@ -83,7 +103,13 @@ final class TopologyAssembly {
                 healthOf(node.suspicion(), node.failure().isEmpty() ? Health.HEALTHY : Health.FAILED),
                 node.suspicion().map(Observation::reason).or(node::failure).orElse(null),
                 marks.maintenance().contains(node.name()),
-                marks.spares().contains(node.name()));
+                marks.spares().contains(node.name()),
+                usage.map(NodeUsage::version).orElse(null),
+                answer.flatMap(NodeStatus::featureLevels)
+                        .map(VersionRange::newest)
+                        .orElse(null),
+                usage.flatMap(NodeUsage::disk).orElse(null),
+                usage.map(NodeUsage::writes).orElse(null));
     }
 
     private static Health healthOf(Optional<Observation> suspicion, Health otherwise) {
@@ -91,7 +117,7 @@ final class TopologyAssembly {
     }
 
     private ShardView shard(ShardCondition shard) {
-        shard.leader().ifPresent(leader -> addLeaderWork(shard.name(), leader));
+        shard.leader().ifPresentOrElse(leader -> addLeaderWork(shard.name(), leader), () -> addIdleStandbys(shard));
         List<MemberHealthView> members = shard.members().stream()
                 .map(member -> member(shard, member))
                 .sorted(Comparator.comparing(MemberHealthView::node))
@@ -143,10 +169,30 @@ final class TopologyAssembly {
                 node, member.peer().role(), health, reason.orElse(null), Math.max(0, committed - applied));
     }
 
-    private void addLeaderWork(String shard, ReplicaStatus leader) {
-        for (AdminReplies.SlotInfo slot : leader.slots()) {
-            if (!slot.target().isEmpty()) {
-                standbys.add(new StandbyView(
+    /** Slots are replicated, so the most advanced replica stands in for the leader. */
+    private void addIdleStandbys(ShardCondition shard) {
+        shard.replicas().stream()
+                .filter(replica -> replica.role().filter(Role::holdsData).isPresent())
+                .max(Comparator.comparingLong(ReplicaStatus::appliedIndex))
+                .map(replica -> standbysOf(shard.name(), replica))
+                .orElseGet(() ->
+                        earlierStandbys.stream().filter(known -> known.shard().equals(shard.name())))
+                .map(known -> new StandbyView(
+                        known.shard(),
+                        known.name(),
+                        known.target(),
+                        known.state(),
+                        known.awaited(),
+                        known.lagEntries(),
+                        null,
+                        "the shard has no leader that answers; this is the last known state"))
+                .forEach(standbys::add);
+    }
+
+    private static Stream<StandbyView> standbysOf(String shard, ReplicaStatus replica) {
+        return replica.slots().stream()
+                .filter(slot -> !slot.target().isEmpty())
+                .map(slot -> new StandbyView(
                         shard,
                         slot.name(),
                         slot.target(),
@@ -155,8 +201,10 @@ final class TopologyAssembly {
                         slot.standby().map(StandbyProgress::lagEntries).orElse(slot.lagEntries()),
                         slot.standby().flatMap(StandbyProgress::lagMillis).orElse(null),
                         slot.standby().flatMap(StandbyProgress::problem).orElse(null)));
-            }
-        }
+    }
+
+    private void addLeaderWork(String shard, ReplicaStatus leader) {
+        standbysOf(shard, leader).forEach(standbys::add);
         if (leader.missingStripeParts() > 0) {
             long done = Math.max(0, leader.stripeParts() - leader.missingStripeParts());
             rebuilds.add(new RebuildView(shard, null, RebuildKind.STRIPES, done, leader.stripeParts()));

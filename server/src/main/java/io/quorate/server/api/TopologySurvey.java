@@ -95,7 +95,8 @@ final class TopologySurvey implements AutoCloseable {
         boolean changed = invalid.getAndSet(false);
         if (changed || shared.isEmpty() || System.nanoTime() - sharedAtNanos > SHARED_NANOS) {
             try {
-                ClusterStatus status = askNodes();
+                Map<String, NodeStatus> answers = new HashMap<>();
+                ClusterStatus status = askNodes(answers);
                 Optional<String> leader =
                         status.metadataLeader().map(replica -> replica.node().value());
                 Optional<PlannerReport> report = status.nodes().stream()
@@ -107,7 +108,11 @@ final class TopologySurvey implements AutoCloseable {
                                 copy.policy().map(FailoverJson::readPolicy).orElse(FailoverPolicy.DEFAULT))
                         .or(() -> failover.map(FailoverStatus::policy));
                 history = report.map(PlannerReport::history).orElse(history);
-                shared = Optional.of(new TopologyAssembly(status, policy)
+                shared = Optional.of(new TopologyAssembly(
+                                status,
+                                policy,
+                                answers,
+                                shared.map(TopologyView::standbys).orElse(List.of()))
                         .assemble(node.cluster(), node.self().node(), failover, history));
             } catch (RejectedExecutionException closed) {
                 throw ClusterGateway.notServing();
@@ -117,8 +122,7 @@ final class TopologySurvey implements AutoCloseable {
         return shared.get();
     }
 
-    private synchronized ClusterStatus askNodes() {
-        Map<String, NodeStatus> answers = new HashMap<>();
+    private synchronized ClusterStatus askNodes(Map<String, NodeStatus> answers) {
         List<Census.Silent> silent = new ArrayList<>();
         Set<String> asked = new HashSet<>();
         Set<String> unasked = addresses();
@@ -174,7 +178,7 @@ final class TopologySurvey implements AutoCloseable {
         CompletableFuture<Void> survey;
         synchronized (scraped) {
             if (scrape.isDone()) {
-                scrape = CompletableFuture.supplyAsync(this::askNodes, threads)
+                scrape = CompletableFuture.supplyAsync(() -> askNodes(new HashMap<>()), threads)
                         .handle((status, failure) -> Optional.ofNullable(status).map(ClusterStatus::findings))
                         .thenAccept(scraped::set);
             }

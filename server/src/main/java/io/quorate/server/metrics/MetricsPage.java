@@ -48,16 +48,19 @@ public final class MetricsPage {
     private final ShardCollector shards;
     private final MetricsLevel level;
     private final Supplier<Optional<List<ClusterFinding>>> findings;
+    private final Optional<UsageMetrics> usage;
 
     public MetricsPage(MetricRegistry own, HealthCheck health) {
-        this(own, health, MetricsLevel.FULL, Optional::empty);
+        this(own, health, MetricsLevel.FULL, Optional::empty, Optional.empty());
     }
 
     public MetricsPage(
             MetricRegistry own,
             HealthCheck health,
             MetricsLevel level,
-            Supplier<Optional<List<ClusterFinding>>> findings) {
+            Supplier<Optional<List<ClusterFinding>>> findings,
+            Optional<UsageMetrics> usage) {
+        this.usage = usage;
         this.findings = findings;
         this.level = Objects.requireNonNull(level, "level");
         this.own = Objects.requireNonNull(own, "own");
@@ -86,6 +89,7 @@ public final class MetricsPage {
     private List<MetricFamilySamples> collect() {
         List<MetricFamilySamples> all = new ArrayList<>(shards.collect());
         all.add(ShardCollector.engines(health.shards()));
+        usage.ifPresent(node -> all.addAll(node.collect(health.shards(), level)));
         all.addAll((level == MetricsLevel.LEAN ? lean() : full()).all());
         findings.get().map(MetricsPage::count).ifPresent(all::add);
         JVM.forEach(collector -> all.addAll(collector.collect()));

@@ -67,7 +67,7 @@ class TopologyAssemblyTest {
         replies.forEach((address, json) -> answers.put(address, AdminJson.read(json, NodeStatus.class)));
         ClusterStatus status =
                 ClusterStatus.ofCopiedLists(new Census(answers, silent, Optional.empty(), Optional.empty()));
-        return new TopologyAssembly(status, Optional.empty())
+        return new TopologyAssembly(status, Optional.empty(), answers, List.of())
                 .assemble(new ClusterId(new UUID(1, 1)), new NodeId("n1"), Optional.empty(), List.of());
     }
 
@@ -99,5 +99,23 @@ class TopologyAssemblyTest {
                         new RebuildView("meta", "n3", RebuildKind.CHECKPOINT, 4096, null));
         assertThatThrownBy(() -> ReplicationApi.successor(topology(), ShardId.METADATA))
                 .hasMessageContaining("no other voter");
+    }
+
+    @Test
+    void anArchiveStaysVisibleWhileItsShardHasNoLeader() {
+        replica(2, 1, 1).put("appliedIndex", 8000);
+        replica(3, 1, 1)
+                .putArray("slots")
+                .addObject()
+                .put("name", "archive")
+                .put("condition", "active")
+                .put("lagEntries", 7)
+                .put("target", "archive:/backup");
+
+        assertThat(topology().standbys()).singleElement().satisfies(archive -> {
+            assertThat(archive.target()).isEqualTo("archive:/backup");
+            assertThat(archive.lagEntries()).isEqualTo(7);
+            assertThat(archive.problem()).contains("no leader");
+        });
     }
 }

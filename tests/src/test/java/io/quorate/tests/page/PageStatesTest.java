@@ -210,4 +210,22 @@ class PageStatesTest {
         assertThat(browser.texts("#shards")).isEmpty();
         open("Sign in");
     }
+
+    @Test
+    void aNodeShowsItsVersionDiskAndRecentWrites() {
+        ObjectNode node = cluster.withObject("/nodes/0").put("version", "1.2.3").put("featureLevel", 9);
+        node.putObject("disk").put("sizeBytes", 4096).put("freeBytes", 1024).put("dataBytes", 2048);
+        ObjectNode writes = node.putObject("writes");
+        writes.put("uptimeMillis", 1000).put("entries", 100).put("batches", 10).put("batchMicros", 90_000);
+        open("healthy");
+
+        writes.put("uptimeMillis", 3000).put("entries", 600).put("batches", 20).put("batchMicros", 115_000);
+        answers.show(cluster);
+        browser.awaitText(
+                "[data-node=n1]", "Version 1.2.3", "Data 2.0 KiB", "1.0 KiB of 4.0 KiB free", "250/s", "2.5 ms");
+
+        writes.put("uptimeMillis", 500).put("entries", 0);
+        answers.show(cluster);
+        browser.awaitText("[data-node=n1]", "Writes –");
+    }
 }

@@ -41,7 +41,7 @@ export function standbysSection({ standbys }) {
     [],
     sorted.length > 0
       ? foldedList("standbys", sorted, standbyItem)
-      : empty("No leader reports one. To add a standby, run", "quorate standby attach SHARD ADDRESS"),
+      : empty("No shard reports one. To add a standby, run", "quorate standby attach SHARD ADDRESS"),
   );
 }
 

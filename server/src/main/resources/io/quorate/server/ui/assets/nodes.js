@@ -5,6 +5,7 @@ import { actionButton } from "./dialog.js";
 import { h } from "./dom.js";
 import { compareNames, count, number } from "./format.js";
 import { shardsLink } from "./shards.js";
+import { usage } from "./usage.js";
 import { badge, section, toneOf } from "./widgets.js";
 
 /** @param {Topology} topology */
@@ -40,6 +41,7 @@ function card(topology, node) {
       node.maintenance && badge("maintenance"),
       node.spare && badge("spare"),
     ),
+    usage(node),
     h(
       "div.row",
       {},

@@ -1,6 +1,7 @@
 // What the page knows, and the polling that keeps it current.
 /** @import {Problem, Topology} from "./api.js" */
 import { fetchTopology, hasToken, setToken } from "./api.js";
+import { recordWrites } from "./usage.js";
 
 const POLL_MILLIS = 1_000;
 const STALE_MILLIS = 5_000;
@@ -69,6 +70,7 @@ export async function poll() {
     return;
   }
   timer = setTimeout(poll, document.hidden ? HIDDEN_POLL_MILLIS : POLL_MILLIS);
+  if (Array.isArray(answer?.nodes)) recordWrites(answer.nodes);
   update({ problem, signIn: undefined, ...(answer && { topology: answer, receivedAt: Date.now() }) });
 }
 

@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param stale describes its stale replicas and rival nodes
  * @param setAside internal, like {@code metadata}
  * @param accessProblem why its access file is not in force
+ * @param usage only in the brief form, and only from a node that a server runs
  */
 public record NodeStatus(
         Optional<VersionRange> featureLevels,
@@ -47,7 +48,8 @@ public record NodeStatus(
         @IfSet List<SetAsideReplica> setAside,
         Optional<String> accessProblem,
         Optional<Monitor> health,
-        Optional<MetadataCopy> metadata) {
+        Optional<MetadataCopy> metadata,
+        Optional<NodeUsage> usage) {
     /** An archive, standby or arbiter that does not protect its shard; {@code kind} is one of those three words. */
     public record Lapse(ShardId shard, @OrEmpty String kind, String text) {}
 

@@ -28,7 +28,7 @@ import java.util.Optional;
  * @param stripes the redundancy of its tiered log
  * @param standby absent on a gossip shard, like {@code copying}, {@code life} and {@code history}
  * @param superseded whether its node does not let it serve
- * @param slots only in a leader's brief form, like the counts of stripe parts
+ * @param slots only in the brief form, where a leader also counts the stripe parts
  * @param address where it was found as the leader; otherwise empty
  */
 public record ReplicaStatus(

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -56,4 +57,7 @@ public interface ModuleContext {
 
     /** Adds the health monitor's view to the node's status. */
     void addToStatus(Supplier<NodeStatus.Monitor> view);
+
+    /** Adds the node's version and load to its brief status. */
+    void addUsageToStatus(Supplier<NodeUsage> usage);
 }

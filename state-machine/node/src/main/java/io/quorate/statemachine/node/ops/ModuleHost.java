@@ -2,6 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
@@ -153,6 +154,14 @@ public final class ModuleHost {
         @Override
         public void addToStatus(Supplier<NodeStatus.Monitor> view) {
             add(() -> operations.status().include(view));
+        }
+
+        @Override
+        public void addUsageToStatus(Supplier<NodeUsage> usage) {
+            add(() -> {
+                operations.status().usage = () -> Optional.of(usage.get());
+                return () -> operations.status().usage = Optional::empty;
+            });
         }
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.host.HostedShard;
@@ -44,6 +45,7 @@ final class StatusOperation {
     // The parts of the node that know these set them when they start.
     volatile Supplier<List<NodeStatus.Lapse>> lapses = List::of;
     volatile Supplier<List<SetAsideReplica>> setAside = List::of;
+    volatile Supplier<Optional<NodeUsage>> usage = Optional::empty;
     private volatile Optional<Supplier<NodeStatus.Monitor>> monitor = Optional.empty();
 
     private final LocalNode node;
@@ -99,7 +101,8 @@ final class StatusOperation {
                 all ? setAside.get() : List.of(),
                 access.rejection(),
                 all ? monitor.map(Supplier::get) : Optional.empty(),
-                request.brief().flatMap(this::metadataAfter));
+                request.brief().flatMap(this::metadataAfter),
+                request.brief().flatMap(brief -> usage.get()));
     }
 
     /** Names the members of the replicas that the reply leaves out, and of the named shards that this node does not serve. */
@@ -165,7 +168,7 @@ final class StatusOperation {
                 details.map(its -> its.history().encode()),
                 details.flatMap(Standing::fork),
                 host.authority().rule(shard) != Ruling.SERVE,
-                briefLeader ? SlotOperations.list(shard) : List.of(),
+                !full && standing.isPresent() ? SlotOperations.list(shard) : List.of(),
                 parts,
                 parts > 0 ? StripeKeeper.missingParts(shard) : 0,
                 "");

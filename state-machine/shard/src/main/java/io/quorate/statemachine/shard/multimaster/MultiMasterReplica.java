@@ -130,6 +130,7 @@ public final class MultiMasterReplica implements HostedShard {
         }
         List<Bytes> commands = new ArrayList<>(records.size());
         int[] positions = new int[records.size()];
+        int bytes = 0;
         MultiMasterGroup.Outcomes counted = (position, outcome) -> {
             if (outcome instanceof Rejected rejected) {
                 metrics.rejected(rejected.reason());
@@ -143,11 +144,13 @@ public final class MultiMasterReplica implements HostedShard {
             } else {
                 positions[commands.size()] = i;
                 commands.add(records.get(i).payload());
+                bytes += records.get(i).length();
             }
         }
         if (!commands.isEmpty()) {
             long began = System.nanoTime();
             int last = commands.size() - 1;
+            metrics.submitted(commands.size(), bytes);
             group.write(commands, concern, timeout, (i, outcome) -> {
                 if (i == last && !(outcome instanceof Rejected)) {
                     metrics.answered(System.nanoTime() - began);
