@@ -31,7 +31,7 @@ final class CertsIssueCommand implements Callable<Integer> {
             names = "--hosts",
             paramLabel = "HOST",
             split = ",",
-            description = "The names and IP addresses of a node. Without them, the certificate is for a client.")
+            description = "The names and IP addresses of a node. Default: none, for a client.")
     private List<String> hosts = new ArrayList<>();
 
     @Override

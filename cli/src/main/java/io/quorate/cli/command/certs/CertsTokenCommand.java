@@ -50,7 +50,8 @@ final class CertsTokenCommand implements Callable<Integer> {
             converter = ShardPattern.class,
             paramLabel = "PATTERN",
             split = ",",
-            description = "Give the role only on these shards: names, or prefixes that end in *.")
+            description =
+                    "Give the role only on these shards: names, or prefixes that end in *. Default: the whole cluster.")
     private List<String> shards;
 
     @Option(
