@@ -14,6 +14,7 @@ import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
@@ -47,6 +48,7 @@ class AdminWireTest {
             ShardOps.class,
             MemberOps.class,
             SkipOps.class,
+            RepairOps.class,
             LogOps.class,
             BackupOps.class,
             RecoveryProtocol.class,

@@ -33,6 +33,7 @@ class OptionValuesTest {
             Map.entry("--timeout", TIMES_ABOVE_ZERO),
             Map.entry("--ttl", List.of("0s", "-1s", "soon", "9999d", "")),
             Map.entry("--voters", COUNTS),
+            Map.entry("--node", NAMES),
             Map.entry("--nodes", NAMES),
             Map.entry("--without", NAMES),
             Map.entry("--replicas", COUNTS),

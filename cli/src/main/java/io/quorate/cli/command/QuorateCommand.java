@@ -8,6 +8,7 @@ import io.quorate.cli.command.cluster.MembersCommand;
 import io.quorate.cli.command.cluster.NodeCommand;
 import io.quorate.cli.command.cluster.NodesCommand;
 import io.quorate.cli.command.cluster.PeersCommand;
+import io.quorate.cli.command.cluster.RepairCommand;
 import io.quorate.cli.command.cluster.ShardsCommand;
 import io.quorate.cli.command.cluster.SnapshotCommand;
 import io.quorate.cli.command.cluster.StatusCommand;
@@ -60,6 +61,7 @@ final class QuorateCommand extends CommandGroup {
             InitCommand.class,
             StatusCommand.class,
             VerifyCommand.class,
+            RepairCommand.class,
             NodesCommand.class,
             MembersCommand.class,
             ShardsCommand.class,

@@ -95,6 +95,7 @@ class AccessMatrixTest {
             shard.open shard.lead shard.close shard.promote shard.demote shard.fork peer.put peer.remove leader.transfer
             roster.change roster.put roster.handOver roster.drop failover.policy failover.record failover.rebalance failover.space
             salvage.holds salvage.read salvage.discard salvage.report salvage.locate salvage.forget verify
+            repair.refill repair.scrub repair.floor repair.readmit
             archive.ended salvage.copy nodes.formed nodes.markFormed
             recovery.inventory recovery.declare recovery.seal recovery.setAside recovery.begin recovery.adopt recovery.remove
             recovery.finish arbiter.set arbiter.remove arbiter.takeOver arbiter.record.poll arbiter.record.create

@@ -129,8 +129,12 @@ class SalvageTest {
                 .isInstanceOf(IOException.class);
 
         nodes.stop("n1");
+        Files.delete(directory.resolve("n1/set-aside"));
+        assertThat(directory.resolve("n1/shards/s.aside")).hasContent("a test");
         start(1);
-        assertThat(nodes.run("kv get s k")).isEqualTo("kept");
+        assertThat(nodes.replica("n1", "s")).isEmpty();
+        await().atMost(MovableNodes.TIMEOUT).until(() -> ids("").size() == 1);
+        assertThat(read(ids("").get(0), "")).contains("kept");
     }
 
     @Test

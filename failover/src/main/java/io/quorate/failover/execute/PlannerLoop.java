@@ -38,6 +38,7 @@ final class PlannerLoop {
     private final HealthSource health;
     private final FailoverStore store;
     private final PlannerCounts counts;
+    private final AutomaticRepair repair;
 
     // Guarded by this.
     private final FailoverPlanner planner = new FailoverPlanner();
@@ -57,6 +58,7 @@ final class PlannerLoop {
         this.health = health;
         this.store = store;
         this.counts = counts;
+        this.repair = new AutomaticRepair(node);
     }
 
     void tick() {
@@ -65,8 +67,10 @@ final class PlannerLoop {
                 replica.map(MetadataShard::local).flatMap(this::refresh).map(now -> input(now, now.policy()));
         if (input.isPresent() && replica.orElseThrow().status().leads()) {
             lead(input.get());
+            repair.tick(input);
         } else {
             follow(input);
+            repair.tick(Optional.empty());
         }
     }
 
@@ -200,6 +204,7 @@ final class PlannerLoop {
 
     synchronized void close() {
         closed = true;
+        repair.close();
         counts.update(false, 0, List.of());
         workers.keySet().forEach(this::interrupt);
     }

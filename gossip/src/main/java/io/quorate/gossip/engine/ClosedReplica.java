@@ -32,6 +32,22 @@ record ClosedReplica(ShardDescriptor shard, GroupFiles files) implements ClosedG
     public long replay(ReplicaStore into) throws IOException {
         StoredKeys keys =
                 new StoredKeys(into, ConflictPolicy.of(shard.consensus().options()));
+        try {
+            return replayWhole(keys);
+        } catch (IOException e) {
+            if (Files.isDirectory(files.log())) {
+                ReplicaLog.readIntact(Directory.onDisk(files.log()), batch -> {
+                    if (!keys.applied().covers(batch.lastDot())) {
+                        keys.applyDespiteGaps(batch);
+                    }
+                });
+                keys.flush();
+            }
+            throw e;
+        }
+    }
+
+    private long replayWhole(StoredKeys keys) throws IOException {
         Optional<ReplicaFile> file = ReplicaFile.read(files.replica());
         if (file.isPresent()) {
             LogIdentity identity = new LogIdentity(shard.cluster(), shard.shard(), shard.generation());

@@ -6,8 +6,10 @@ import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.io.Directory;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.segment.LogCheck;
 import io.quorate.wal.transfer.CheckpointRequest;
 import io.quorate.wal.transfer.CheckpointSender;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,6 +112,13 @@ final class GossipEngine implements ConsensusEngine, PeerTransport.Receiver {
     @Override
     public void delete(UUID group) throws IOException {
         files(group).delete();
+    }
+
+    @Override
+    public void scrub(UUID group, LongConsumer bytesRead) throws IOException {
+        if (ReplicaFile.read(files(group).replica()).isPresent()) {
+            LogCheck.scrub(Directory.onDisk(files(group).log()), bytesRead);
+        }
     }
 
     @Override

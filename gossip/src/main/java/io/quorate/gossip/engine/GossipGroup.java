@@ -12,6 +12,7 @@ import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.Directory;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -78,9 +79,7 @@ final class GossipGroup implements MultiMasterGroup {
             if (file.isEmpty()
                     && Files.exists(files.log())
                     && !Directory.onDisk(files.log()).names().isEmpty()) {
-                throw new IOException(
-                        files.replica()
-                                + " is gone; move the data directory aside, since it may hold writes that no other replica has, and add the node as a new peer");
+                throw DiskErrors.damage(files.replica() + " is gone");
             }
             if (file.isEmpty() && start == Start.BOOTSTRAP) {
                 file = ReplicaFile.of(node.self(), ReplicaRoster.founding(shard.peers()));
@@ -99,9 +98,7 @@ final class GossipGroup implements MultiMasterGroup {
 
     private void run(ReplicaFile file) throws IOException {
         if (!Files.isDirectory(files.log())) {
-            throw new IOException(
-                    "the log " + files.log() + " is gone; put it back, or create it as an empty directory to give up"
-                            + " the writes that no other replica has");
+            throw DiskErrors.damage("the log " + files.log() + " is gone");
         }
         LogIdentity identity = new LogIdentity(shard.cluster(), shard.shard(), shard.generation());
         ReplicaLog log = ReplicaLog.open(Directory.onDisk(files.log()), identity, file.self(), ReplicaLog.LIMITS);

@@ -1,10 +1,12 @@
 package io.quorate.gossip.engine;
 
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 
 /** The paths of one replica below the engine's directory; see {@link GossipEngine}. */
@@ -43,7 +45,7 @@ record GroupFiles(Path root, UUID group) {
      * @throws IOException if a deleted replica had this origin or a later one
      */
     void begin(ReplicaFile file) throws IOException {
-        if (ReplicaFile.read(left())
+        if (readLeft()
                 .filter(earlier -> earlier.self().joined() >= file.self().joined())
                 .isPresent()) {
             throw new IOException(
@@ -52,6 +54,18 @@ record GroupFiles(Path root, UUID group) {
         }
         DurableFiles.createDirectories(log());
         file.write(replica());
+    }
+
+    /** A damaged file counts as absent. The replica still continues its sequence numbers only if its peers confirm them. */
+    private Optional<ReplicaFile> readLeft() throws IOException {
+        try {
+            return ReplicaFile.read(left());
+        } catch (IOException e) {
+            if (!DiskErrors.isDamage(e)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
     }
 
     void delete() throws IOException {

@@ -82,10 +82,7 @@ record ReplicaFile(Origin self, ReplicaSet replicas, Map<Origin, String> address
         try {
             return Files.exists(file) ? Optional.of(decode(Bytes.wrap(Files.readAllBytes(file)))) : Optional.empty();
         } catch (CorruptFormatException e) {
-            throw new IOException(
-                    file + " cannot be read: " + e.getMessage()
-                            + "; move the data directory aside, since it may hold writes that no other replica has, and add the node as a new peer",
-                    e);
+            throw new IOException(file + " cannot be read: " + e.getMessage(), e);
         }
     }
 

@@ -107,6 +107,11 @@ final class StoredKeys implements KeyStore {
         if (!isNext(batch)) {
             throw new IllegalStateException(batch + " after " + batch.seen() + " does not follow " + applied);
         }
+        applyDespiteGaps(batch);
+    }
+
+    /** Only the salvage of a damaged replica may leave batches out. */
+    void applyDespiteGaps(WriteBatch batch) {
         for (int i = 0; i < batch.writes().size(); i++) {
             state.apply(this, batch.dot(i), batch.seen(), batch.writes().get(i));
         }

@@ -12,6 +12,7 @@ import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import io.quorate.wal.segment.Durability;
+import io.quorate.wal.segment.IntactEntries;
 import io.quorate.wal.segment.LogIdentity;
 import io.quorate.wal.segment.LogLimits;
 import io.quorate.wal.segment.SegmentedLog;
@@ -64,6 +65,15 @@ public final class ReplicaLog implements Closeable {
             throw opened.fail(e);
         }
         return opened;
+    }
+
+    /** Passes on each batch of a damaged log that can still be read. */
+    public static void readIntact(Directory directory, Consumer<WriteBatch> into) throws IOException {
+        IntactEntries.read(directory, entry -> {
+            if (ItemRecord.decode(entry, directory.pathOf("")).item() instanceof WriteBatch batch) {
+                into.accept(batch);
+            }
+        });
     }
 
     private void recover() throws IOException {

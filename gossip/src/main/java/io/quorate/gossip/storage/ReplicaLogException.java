@@ -1,6 +1,7 @@
 package io.quorate.gossip.storage;
 
 import io.quorate.wal.io.DiskErrors;
+import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.segment.SegmentDamagedException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -38,8 +39,8 @@ public final class ReplicaLogException extends IOException {
                 Reason.DAMAGED,
                 "the log of a gossip replica is damaged: " + what
                         + ". Do not repair it or restore an older copy, because the"
-                        + " replica would use sequence numbers twice. Remove the replica from the shard and add it again",
-                cause);
+                        + " replica would use sequence numbers twice. 'quorate repair' refills it from the other replicas",
+                new CorruptFormatException(what, cause));
     }
 
     static ReplicaLogException of(Path directory, IOException failure) {

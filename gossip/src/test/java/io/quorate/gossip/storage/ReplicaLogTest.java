@@ -13,6 +13,7 @@ import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.io.Directory;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.SimulatedDisk;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
@@ -21,6 +22,7 @@ import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import io.quorate.wal.segment.Durability;
+import io.quorate.wal.segment.LogCheck;
 import io.quorate.wal.segment.LogIdentity;
 import io.quorate.wal.segment.LogLimits;
 import io.quorate.wal.segment.SegmentedLog;
@@ -229,6 +231,23 @@ class ReplicaLogTest {
             disk.delete(name);
             assertRefused(disk, ReplicaLogException.Reason.DAMAGED, "missing");
         }
+    }
+
+    @Test
+    void aScrubFindsAFlippedBitAndASalvageLosesOnlyItsBatch() throws IOException {
+        SimulatedDisk disk = filled();
+        List<WriteBatch> all = new ArrayList<>();
+        ReplicaLog.readIntact(disk, all::add);
+        LogCheck.scrub(disk, bytes -> {});
+        String name = segments(disk).get(0);
+        disk.flip(name, new String(disk.contentOf(name), StandardCharsets.ISO_8859_1).indexOf("xxxx"));
+
+        assertThatThrownBy(() -> LogCheck.scrub(disk, bytes -> {}))
+                .hasMessageContaining(name)
+                .matches(DiskErrors::isDamage);
+        List<WriteBatch> saved = new ArrayList<>();
+        ReplicaLog.readIntact(disk, saved::add);
+        assertThat(saved).isNotEmpty().isEqualTo(all.subList(1, all.size()));
     }
 
     @Test

@@ -11,8 +11,10 @@ import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.io.Directory;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.segment.LogCheck;
 import io.quorate.wal.transfer.CheckpointRequest;
 import io.quorate.wal.transfer.CheckpointSender;
 import io.quorate.wal.transfer.CheckpointSender.Described;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -225,6 +228,16 @@ final class PaxosEngine implements ConsensusEngine {
             throw new IOException("cannot delete the Paxos group " + id + ": it is open, or has not finished closing");
         }
         parts.log().delete(id);
+    }
+
+    @Override
+    public void abstain(UUID id, long configuration) throws IOException {
+        parts.log().abstain(id, configuration);
+    }
+
+    @Override
+    public void scrubShared(LongConsumer bytesRead) throws IOException {
+        LogCheck.scrub(Directory.onDisk(node.directory().resolve("log")), bytesRead);
     }
 
     @Override

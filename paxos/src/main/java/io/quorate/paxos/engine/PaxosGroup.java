@@ -26,6 +26,8 @@ import io.quorate.wal.engine.LogGuard;
 import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.engine.Proposal;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DiskErrors;
+import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -87,6 +89,7 @@ final class PaxosGroup implements ConsensusGroup {
         Optional<StateCheckpoint> checkpoint;
         if (engine.log().holds(id)) {
             recovered = recover(AcceptorState.join());
+            checkReachesApplied(attached, recovered);
             checkpoint = attached.restore(
                     recovered.state().committed() + recovered.votes().size());
         } else {
@@ -99,6 +102,20 @@ final class PaxosGroup implements ConsensusGroup {
         passElectable();
     }
 
+    /** A replica applies only what is on its disk. This finds a truncation that the log itself takes for a torn write. */
+    private void checkReachesApplied(GroupListener attached, Recovered recovered) throws IOException {
+        long end = recovered.state().committed() + recovered.votes().size();
+        long applied = attached.guard().appliedBefore();
+        if (applied > end
+                && applied
+                        > attached.newestCheckpoint()
+                                .map(StateCheckpoint::index)
+                                .orElse(-1L)) {
+            throw DiskErrors.damage(
+                    "the Paxos log of " + name + " ends at slot " + end + ", but slot " + applied + " was applied");
+        }
+    }
+
     private synchronized void startUnlessClosed(Recovered recovered) throws IOException {
         if (closed != null) {
             throw new IOException("shard " + shard.shard() + " was closed while it was being opened");
@@ -107,7 +124,8 @@ final class PaxosGroup implements ConsensusGroup {
             runner.start(disk, recovered);
         } catch (IllegalArgumentException e) {
             throw new IOException(
-                    "the checkpoint of shard " + shard.shard() + " does not fit its Paxos log: " + e.getMessage(), e);
+                    "the checkpoint of shard " + shard.shard() + " does not fit its Paxos log: " + e.getMessage(),
+                    new CorruptFormatException(e.getMessage(), e));
         }
         running = Optional.of(runner);
     }
@@ -354,5 +372,10 @@ final class PaxosGroup implements ConsensusGroup {
     @Override
     public void hurry() {
         running.ifPresent(open -> open.run((replica, now) -> replica.hurry(now)));
+    }
+
+    @Override
+    public long configurationNumber() {
+        return running.map(open -> open.view().configuration().number()).orElse(0L);
     }
 }

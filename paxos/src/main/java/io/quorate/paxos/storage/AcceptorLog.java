@@ -119,6 +119,18 @@ public final class AcceptorLog implements Closeable {
         }
     }
 
+    /** Gives a deleted group a tombstone that refuses all earlier configurations, and abstains from phase 1 in this one. */
+    public synchronized void abstain(UUID group, long configuration) throws AcceptorLogException {
+        Ballot known = settle(group).map(stored -> stored.state().promised()).orElse(Ballot.ZERO);
+        if (holds(group)) {
+            throw new IllegalStateException("group " + group + " is not deleted");
+        }
+        Ballot promised = known.configuration() < configuration ? new Ballot(configuration, 0, 0) : known;
+        AcceptorState state =
+                new AcceptorState(promised, 0, -1, AcceptorState.join().history(), Optional.empty());
+        write(new GroupState(group, state.tombstone(), true));
+    }
+
     /** Writes what is queued and stops the writer. Later appends fail. */
     @Override
     public void close() throws AcceptorLogException {

@@ -1,6 +1,7 @@
 package io.quorate.paxos.storage;
 
 import io.quorate.wal.io.DiskErrors;
+import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.segment.SegmentDamagedException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,8 +47,8 @@ public final class AcceptorLogException extends IOException {
                 Reason.DAMAGED,
                 "the Paxos acceptor log is damaged: " + what
                         + ". Do not repair it or restore an older copy, because the node"
-                        + " would forget its promises. Replace the node by one with an empty data directory",
-                cause);
+                        + " would forget its promises. 'quorate repair' refills its replicas from the other nodes",
+                new CorruptFormatException(what, cause));
     }
 
     /** Names the reason for a failure of the files in a directory. */

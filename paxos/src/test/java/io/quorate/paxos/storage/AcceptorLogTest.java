@@ -11,6 +11,8 @@ import static io.quorate.paxos.storage.Records.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.paxos.core.AcceptorState;
+import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Recovered;
 import io.quorate.paxos.core.Vote;
 import io.quorate.paxos.storage.AcceptorLogException.Reason;
@@ -137,6 +139,18 @@ class AcceptorLogTest {
         assertThat(a.read(3, 9, 9 * weight)).extracting(Vote::slot).containsExactly(3L, 4L);
         assertThat(a.read(0, 4, 9 * weight)).isEmpty();
         assertThat(a.read(5, 9, 9 * weight)).isEmpty();
+    }
+
+    @Test
+    void aGroupThatLostItsPromisesAbstainsUpToTheGivenConfiguration() throws IOException {
+        log.abstain(A, 7);
+        log.abstain(A, 3);
+        restart();
+
+        assertThat(log.holds(A)).isFalse();
+        AcceptorState state = group(A).recover(-1).state();
+        assertThat(state.promised()).isEqualTo(new Ballot(7, 0, 0));
+        assertThat(state.forgotten()).isEqualTo(7);
     }
 
     @Test

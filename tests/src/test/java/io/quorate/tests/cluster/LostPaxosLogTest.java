@@ -1,5 +1,6 @@
 package io.quorate.tests.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.topology.Consensus;
@@ -20,7 +21,7 @@ class LostPaxosLogTest {
     Path directory;
 
     @Test
-    void aPeerNeitherBootstrapsARemovedShardAgainNorStartsWithoutItsAcceptorLog() throws IOException {
+    void aPeerNeitherBootstrapsARemovedShardAgainNorVotesWithoutItsAcceptorLog() throws IOException {
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())
                 .using(Consensus.of("paxos"))) {
             cluster.awaitLeader(cluster.found(1, "kept", Ledger.NAME));
@@ -31,7 +32,11 @@ class LostPaxosLogTest {
 
             cluster.stop("n1");
             DurableFiles.deleteTree(cluster.directory("n1").resolve("engines"));
-            assertThatThrownBy(() -> cluster.start("n1")).rootCause().hasMessageContaining("memory of its votes");
+            cluster.start("n1");
+            assertThat(cluster.host("n1").all()).isEmpty();
+            assertThat(cluster.host("n1").shards().damaged().reasons().get("kept"))
+                    .contains("memory of its votes");
+            assertThatThrownBy(() -> cluster.host("n1").join(removed)).hasMessageContaining("could not be read");
         }
     }
 }

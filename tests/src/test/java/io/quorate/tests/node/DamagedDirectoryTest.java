@@ -2,7 +2,6 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.cli.command.Main;
 import io.quorate.statemachine.client.QuorateClient;
@@ -120,36 +119,28 @@ class DamagedDirectoryTest {
     }
 
     @Test
-    void aDamagedCheckpointIsRefusedByFileAndTheNodeComesBackOnAnEmptyDisk() throws IOException {
+    void aDamagedCheckpointIsReportedByFileAndRepaired() throws IOException {
         assertThat(admin.checkpoint(Orders.SHARD)).hasSize(3);
         Orders.put(client, KEYS);
         Path checkpoints = Replicas.checkpoints(victim(), admin.find(Orders.SHARD));
         nodes.stop(VICTIM);
         Path table = one(checkpoints, file -> file.toString().endsWith(".sst"));
         flip(table);
-        String said = everythingSaidBy(catchThrowable(() -> nodes.start(VICTIM)));
+        nodes.start(VICTIM);
+        String said = nodes.node(VICTIM)
+                .host()
+                .orElseThrow()
+                .shards()
+                .damaged()
+                .reasons()
+                .get(Orders.SHARD.value());
         assertThat(said).contains("checkpoint file " + table + " has checksum");
         Orders.put(client, KEYS + 1);
-        follow(said, table);
+        command("repair");
         Orders.assertEqualDigests(admin, 3);
         nodes.stop("n1");
         Orders.put(client, KEYS + 2);
         Orders.assertAllThere(client, KEYS + 3);
-    }
-
-    /** Does what the message says, in its order, and nothing else. */
-    private void follow(String message, Path damaged) throws IOException {
-        assertThat(message)
-                .containsSubsequence(
-                        "move the whole data directory that " + damaged + " lies in away",
-                        "start the node on an empty one",
-                        "from each of its shards (quorate peers remove) and add it again (quorate peers add)");
-        Files.move(victim(), directory.resolve("away"));
-        String address = nodes.start(VICTIM);
-        for (String shard : List.of(Orders.SHARD.value(), "meta")) {
-            command("peers", "remove", shard, VICTIM);
-            command("peers", "add", shard, address);
-        }
     }
 
     private void command(String... words) {
@@ -166,14 +157,6 @@ class DamagedDirectoryTest {
         bytes[bytes.length / 2] ^= 0x10;
         Files.delete(file); // the live directory may share it by a hard link
         Files.write(file, bytes);
-    }
-
-    private static String everythingSaidBy(Throwable failure) {
-        StringBuilder said = new StringBuilder();
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            said.append(cause.getMessage()).append('\n');
-        }
-        return said.toString();
     }
 
     @Tag("integration")

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A damaged node is refused by file and with the way out; the way out is gone, and nothing that was acknowledged is lost. */
+/** A damaged node names the file; it gets a new disk, and nothing that was acknowledged is lost. */
 @Tag("integration")
 class RebuiltNodeTest {
     private static final ShardId SHARD = Orders.SHARD;
@@ -53,7 +53,7 @@ class RebuiltNodeTest {
 
     @Test
     @RaftOnly("damages a segment of Ratis' log")
-    void aDamagedNodeIsRefusedAndComesBackAsANewPeerOnAWipedDisk() throws IOException {
+    void aDamagedNodeNamesTheFileAndComesBackAsANewPeerOnAWipedDisk() throws IOException {
         try (Nodes nodes = new Nodes(directory, name -> new Ledger())) {
             for (String name : List.of("n1", "n2", "n3")) {
                 nodes.start(name);
@@ -75,14 +75,21 @@ class RebuiltNodeTest {
                         .toString();
                 nodes.stop("n3");
                 Path damaged = damage(directory.resolve("n3"), group);
-                assertThatThrownBy(() -> nodes.start("n3"))
-                        .hasMessageContaining(damaged.getParent().getParent().toString())
-                        .hasMessageContaining(damaged.getFileName().toString())
-                        .hasMessageContaining("quorate peers remove")
-                        .hasMessageContaining("quorate peers add");
+                nodes.start("n3");
+                assertThat(nodes.node("n3")
+                                .host()
+                                .orElseThrow()
+                                .shards()
+                                .damaged()
+                                .reasons()
+                                .get(SHARD.value()))
+                        .contains(
+                                damaged.getParent().getParent().toString(),
+                                damaged.getFileName().toString());
+                nodes.stop("n3");
                 Orders.put(client, KEYS);
 
-                // as the message says: away with it, and the node comes back as a new peer
+                // the disk is replaced, and the node comes back as a new peer
                 Files.move(directory.resolve("n3"), directory.resolve("n3-damaged"));
                 String address = nodes.start("n3");
                 PeerId after = nodes.node("n3").identity().peer();

@@ -28,6 +28,7 @@ record Action(
     static List<Action> all() {
         return Stream.of(
                         FaultActions.ALL,
+                        RepairActions.ALL,
                         ClusterActions.ALL,
                         RebalanceActions.ALL,
                         StandbyActions.ALL,

@@ -42,7 +42,7 @@ final class Disk {
                 .collect(Collectors.joining("\n"));
     }
 
-    private static Stream<Path> tree(Path root) {
+    static Stream<Path> tree(Path root) {
         Stream<File> children = Stream.ofNullable(root.toFile().listFiles()).flatMap(Stream::of);
         return Stream.concat(Stream.of(root), children.flatMap(child -> tree(child.toPath())));
     }

@@ -110,7 +110,7 @@ final class FaultActions {
     }
 
     /** Returns the machines without whose disks the cluster still has an intact copy of its metadata. */
-    private static Stream<Machine> dispensable(World world) {
+    static Stream<Machine> dispensable(World world) {
         return world.main
                 .listed()
                 .filter(machine -> !machine.isBlank())
@@ -122,7 +122,7 @@ final class FaultActions {
         return machine.directory.resolveSibling(machine.label + ".image");
     }
 
-    private static void whileStopped(World world, Machine machine, Runnable change) {
+    static void whileStopped(World world, Machine machine, Runnable change) {
         boolean wasUp = machine.isUp();
         world.stop(machine);
         change.run();
@@ -167,7 +167,7 @@ final class FaultActions {
     }
 
     /** Releases the writes that may have been on this disk, and that no other member of their shard is known to have. */
-    private static void destroyCopies(World world, Machine machine, Set<String> kept) {
+    static void destroyCopies(World world, Machine machine, Set<String> kept) {
         world.machines().forEach(Machine::noteKeys);
         machine.holds.retainAll(kept);
         world.shards().forEach(shard -> {

@@ -22,6 +22,8 @@ final class Remedies {
     private final Map<String, Long> firstSeenNanos = new HashMap<>();
     private final List<Remedy> remedies = List.of(
             new Remedy("run 'quorate salvage list'", AT_ONCE, (site, found) -> salvageAll(site)),
+            new Remedy("it is damaged", Waiting.GRACE.multipliedBy(2), (site, found) -> giveUpDamagedNodes(site)),
+            new Remedy("it is damaged|its repair has not|'quorate repair'", Duration.ofSeconds(1), this::repair),
             new Remedy("'quorate peers remove (\\w+) (\\w+)-", AT_ONCE, (site, found) -> removePeer(site, found)),
             new Remedy("(\\w+) on (\\w+)-\\S+: the node does not have it", IF_IT_LASTS, this::rebuildReplica),
             new Remedy("no leader|'quorate recover'", Waiting.GRACE, (site, found) -> giveUpDamagedNodes(site)),
@@ -72,6 +74,10 @@ final class Remedies {
         return (site, found) -> world.shards()
                 .filter(shard -> shard.name.equals(found.group(1)))
                 .forEach(shard -> steps.accept(site, shard));
+    }
+
+    private void repair(Site site, Matcher found) {
+        RepairActions.repair(world, site);
     }
 
     private void salvageAll(Site site) {

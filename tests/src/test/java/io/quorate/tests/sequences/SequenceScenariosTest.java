@@ -42,6 +42,13 @@ class SequenceScenariosTest {
         check("own-state", "init 1 1; create s paxos a1 own; snapshot s; standby s; archive s; promote s");
     }
 
+    @Test
+    void damageIsRepairedUnderWrites() {
+        check(
+                "damage",
+                "init 3 3; create s paxos a1,a2,a3; create t gossip a1,a2,a3; damage a1 paxos-log FLIP; repair; damage a2 gossip-log FLIP; lose-files a2 shards");
+    }
+
     private static void check(String name, String text) {
         List<OperatorStep> steps = OperatorStep.parseAll(text);
 

@@ -4,6 +4,7 @@ import io.quorate.topology.ShardDescriptor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 
 /** One engine on one node, with all its groups. By default, the node opens and deletes one group at a time, and those calls may block. */
 public interface ConsensusEngine extends Closeable {
@@ -47,6 +48,25 @@ public interface ConsensusEngine extends Closeable {
     default ClosedGroup closed(ShardDescriptor shard) throws IOException {
         throw new IOException("engine '" + shard.consensus().engine() + "' cannot copy a closed replica");
     }
+
+    /**
+     * Prepares a deleted group whose promises were lost for joining again: the replica will take no part in any configuration up to the
+     * given {@linkplain ConsensusGroup#configurationNumber number}.
+     */
+    default void abstain(UUID group, long configuration) throws IOException {
+        throw new IOException("this engine cannot readmit a replica that has lost its promises; use another node");
+    }
+
+    /**
+     * Reads the closed log segments of an open group, beside any other call. {@link io.quorate.wal.io.DiskErrors#isDamage} tells damage from
+     * other failures.
+     *
+     * @param bytesRead hears of the progress, and may block to slow it down
+     */
+    default void scrub(UUID group, LongConsumer bytesRead) throws IOException {}
+
+    /** Does the same for a log that all groups share. */
+    default void scrubShared(LongConsumer bytesRead) throws IOException {}
 
     /** Closes all groups and stops the engine's threads. */
     @Override

@@ -120,4 +120,9 @@ public interface ConsensusGroup {
     default LogSalvage salvage() throws IOException {
         throw new IOException("this engine cannot recover from a lost majority");
     }
+
+    /** Returns the number of the configuration in force; 0 if the engine does not number them. */
+    default long configurationNumber() {
+        return 0;
+    }
 }

@@ -2,6 +2,7 @@ package io.quorate.wal.files;
 
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import java.io.BufferedInputStream;
@@ -15,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -40,6 +42,11 @@ public record FileCheckpoint(Path directory, Bytes position, FileList files) {
 
     public static boolean isIn(Path directory) {
         return Files.exists(directory.resolve(MANIFEST));
+    }
+
+    /** Returns true also if the manifest is lost. */
+    public static boolean hasPartsIn(Path directory) {
+        return isIn(directory) || Files.exists(directory.resolve(ROWS));
     }
 
     public Path place(int file) {
@@ -79,6 +86,14 @@ public record FileCheckpoint(Path directory, Bytes position, FileList files) {
 
     /** Compares every byte of a checkpoint with its manifest. */
     public static FileCheckpoint verified(Path directory) throws IOException {
+        return verified(directory, bytes -> {});
+    }
+
+    /** The same, and reports the size of each file that it has read. */
+    public static FileCheckpoint verified(Path directory, LongConsumer bytesRead) throws IOException {
+        if (!isIn(directory) && hasPartsIn(directory)) {
+            throw DiskErrors.damage(directory.resolve(MANIFEST) + " is missing: the checkpoint is incomplete");
+        }
         Path manifest = directory.resolve(MANIFEST);
         if (!isIn(directory)) {
             throw new IOException(
@@ -92,6 +107,7 @@ public record FileCheckpoint(Path directory, Bytes position, FileList files) {
         in.end();
         for (int file : checkpoint.stored()) {
             checkpoint.files.items().get(file).verify(checkpoint.place(file));
+            bytesRead.accept(checkpoint.files.items().get(file).sizeBytes());
         }
         return checkpoint;
     }

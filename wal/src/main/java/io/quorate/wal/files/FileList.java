@@ -2,6 +2,7 @@ package io.quorate.wal.files;
 
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -55,14 +56,14 @@ public record FileList(List<Item> items) {
 
         void verify(Path file) throws IOException {
             if (!Files.isRegularFile(file)) {
-                throw new IOException("the saved file '" + path + "' is missing at " + file);
+                throw DiskErrors.damage("the saved file '" + path + "' is missing at " + file);
             }
             requireEqual(of(path, file), file);
         }
 
         void requireEqual(Item found, Path file) throws IOException {
             if (!equals(found)) {
-                throw new IOException(String.format(
+                throw DiskErrors.damage(String.format(
                         Locale.ROOT,
                         "the saved file '%s' at %s is damaged or was changed: it has %d bytes with checksum %08x instead of %d with %08x",
                         path,

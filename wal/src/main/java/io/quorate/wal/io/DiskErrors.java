@@ -1,5 +1,8 @@
 package io.quorate.wal.io;
 
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.UnsupportedVersionException;
+import java.io.IOException;
 import java.util.Locale;
 
 /** Classifies the failures of file operations. API: internal. */
@@ -22,5 +25,23 @@ public final class DiskErrors {
             full |= message.contains("no space left on device") || message.contains("disk quota exceeded");
         }
         return full;
+    }
+
+    /** Returns a failure for which {@link #isDamage} is true. */
+    public static IOException damage(String message) {
+        return new IOException(message, new CorruptFormatException(message));
+    }
+
+    /** Returns whether stored bytes are wrong, missing or unreadable. A newer format, a lack of resources and a failed write do not count. */
+    public static boolean isDamage(Throwable failure) {
+        boolean damage = false;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnsupportedVersionException || cause instanceof DurabilityException) {
+                return false;
+            }
+            damage |= cause instanceof CorruptFormatException
+                    || String.valueOf(cause.getMessage()).contains("Input/output error");
+        }
+        return damage;
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.wal.segment;
 
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.Directory;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +16,7 @@ import java.nio.file.NoSuchFileException;
  * </pre>
  */
 final class Checkpoint {
-    private static final String NAME = "checkpoint";
+    static final String NAME = "checkpoint";
     private static final String TEMPORARY = "checkpoint.tmp";
     private static final int MAGIC = 0x5143484b;
     private static final int VERSION_AND_RESERVED = 1 << 16;
@@ -35,7 +36,7 @@ final class Checkpoint {
                 || bytes.intAt(16) != bytes.crc32c(0, 16)
                 || bytes.intAt(4) != VERSION_AND_RESERVED
                 || bytes.longAt(8) < 0) {
-            throw new IOException(
+            throw DiskErrors.damage(
                     directory.pathOf(NAME)
                             + " is damaged or of a newer version; without it the log has no checkpoint, and all of it is replayed");
         }

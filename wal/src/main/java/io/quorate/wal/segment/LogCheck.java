@@ -2,6 +2,7 @@ package io.quorate.wal.segment;
 
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.Directory;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.UnsupportedVersionException;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Reads every byte of a log that nobody has open, and changes nothing. */
 public final class LogCheck {
@@ -40,6 +42,20 @@ public final class LogCheck {
         return checkpoint <= lastLsn
                 ? Optional.empty()
                 : Optional.of("the log ends with entry " + lastLsn + ", but its checkpoint is at " + checkpoint);
+    }
+
+    /** Checks all segments but the last, so the log may be open. Reports the size of each, and fails at the first damaged one. */
+    public static void scrub(Directory directory, LongConsumer bytesRead) throws IOException {
+        LogCheck check = new LogCheck(directory);
+        List<String> names = segments(directory);
+        for (int i = 0; i + 1 < names.size(); i++) {
+            SegmentReport report = check.segment(names.get(i), false);
+            if (report.damage().isPresent()) {
+                throw DiskErrors.damage(
+                        directory.pathOf(names.get(i)) + ": " + report.damage().get());
+            }
+            bytesRead.accept(report.bytes());
+        }
     }
 
     static List<String> segments(Directory directory) throws IOException {

@@ -2,6 +2,7 @@ package io.quorate.wal.segment;
 
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.Directory;
+import io.quorate.wal.io.DiskErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,5 +214,19 @@ public final class LogRepair {
         }
         directory.sync();
         kept.add(name);
+    }
+
+    /** Deletes the record of the log's checkpoint if it is damaged, and returns whether it was. */
+    public static boolean dropDamagedCheckpoint(Directory directory) throws IOException {
+        try {
+            Checkpoint.read(directory);
+            return false;
+        } catch (IOException e) {
+            if (!DiskErrors.isDamage(e)) {
+                throw e;
+            }
+            directory.delete(Checkpoint.NAME);
+            return true;
+        }
     }
 }

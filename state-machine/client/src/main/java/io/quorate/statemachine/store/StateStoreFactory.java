@@ -2,6 +2,7 @@ package io.quorate.statemachine.store;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /** Opens stores. A node may open those of several shards at once, on threads of its own. */
 public interface StateStoreFactory {
@@ -21,4 +22,13 @@ public interface StateStoreFactory {
     default StateStore openToLoad(Path live) {
         return open(live, Optional.empty());
     }
+
+    /**
+     * Reads a checkpoint without opening or changing it. A node uses this to find damage early, and to confine it to one replica. By default,
+     * nothing is checked.
+     *
+     * @param bytesRead hears of the progress, and may block to slow it down
+     * @throws StateStoreException with a {@link io.quorate.wal.log.CorruptFormatException} as its cause if the checkpoint is damaged
+     */
+    default void verify(Path checkpoint, LongConsumer bytesRead) {}
 }

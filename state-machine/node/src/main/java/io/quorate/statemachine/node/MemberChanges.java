@@ -202,11 +202,7 @@ final class MemberChanges {
         calls.eventually(
                 deadline,
                 "node " + peer.id().node() + " at " + address,
-                () -> calls.call(
-                        address,
-                        ShardOps.OPEN,
-                        ShardOps.Open.of(descriptor.forJoining(peer), false),
-                        ClusterCalls.remaining(deadline)));
+                () -> admission.open(descriptor.forJoining(peer), peer.id(), address, deadline));
         if (role == Role.WITNESS) {
             admission.put(descriptor, peer, joining);
             awaitRole(joining, shard, peer, role, calls.deadline());

@@ -5,6 +5,8 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.cluster.protocol.RepairOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -12,6 +14,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Has a shard's leader bring a peer up to date and let it in, and tells how far that is. It may take hours: there is no deadline for as
@@ -116,6 +120,22 @@ final class PeerAdmission {
         this.calls = calls;
         this.skips = skips;
         this.progress = progress;
+    }
+
+    /** Opens a joining replica. A peer that has lost its promises in this shard first gets the leader's position in their place. */
+    ShardOps.Opened open(ShardDescriptor shard, PeerId peer, String address, long deadline) {
+        Supplier<ShardOps.Opened> open = () ->
+                calls.call(address, ShardOps.OPEN, ShardOps.Open.of(shard, false), ClusterCalls.remaining(deadline));
+        try {
+            return open.get();
+        } catch (AdminException e) {
+            if (!e.error().equals(RepairOps.VOTES_LOST)) {
+                throw e;
+            }
+            RepairOps.Readmission question = new RepairOps.Readmission(shard, peer, Optional.empty());
+            calls.call(address, RepairOps.READMIT, calls.onLeader(shard.shard(), RepairOps.FLOOR, question, deadline));
+            return open.get();
+        }
     }
 
     /** Makes a peer a member, in the role that it has here; also where an earlier call for it was broken off and still goes on. */

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.admin.EngineChecks;
+import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.RemainingVoters;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
@@ -196,8 +196,8 @@ final class PeerReplacement {
                 }
             }
             ShardDescriptor joining = leader.descriptor().orElseThrow().forJoining(newcomer);
-            return calls.call(
-                    newcomer, ShardOps.OPEN, ShardOps.Open.of(joining, false), ClusterCalls.remaining(deadline));
+            return new PeerAdmission(calls, new EntrySkipping(calls, progress), progress)
+                    .open(joining, newcomer.id(), newcomer.address(), deadline);
         });
     }
 

@@ -199,7 +199,7 @@ public final class QuorateNode implements AutoCloseable {
      * Starts the node.
      *
      * @throws io.quorate.statemachine.identity.DataDirectoryException if the data directory is another's, in use, damaged or newer
-     * @throws IOException if a shard's directory is damaged or the port is taken; says which
+     * @throws IOException if a shard's directory is foreign or newer, or the port is taken; says which
      */
     public QuorateNode(NodeConfig config) throws IOException {
         this(config, opening(config));
@@ -246,6 +246,7 @@ public final class QuorateNode implements AutoCloseable {
                 operations,
                 new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()));
         modules.attach(new RecoveryOperations(chunks));
+        modules.attach(new RepairModule(setAside, config.seeds()));
         this.nodes = new AdminClient(config.tls());
         nodes.sendAs(identity().peer());
         this.reconciler = new ShardReconciler(nodes);
@@ -436,6 +437,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private void serve(ClusterId cluster) throws IOException {
+        directory.keepCopy();
         HostConfig hosting = new HostConfig(
                 cluster,
                 identity().peer(),

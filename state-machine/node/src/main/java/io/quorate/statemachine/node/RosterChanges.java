@@ -115,6 +115,34 @@ final class RosterChanges {
         return seen.without(old).with(newcomer);
     }
 
+    /** Returns true if another replica has confirmed all writes of this one, which then takes no more. */
+    boolean tryHandOver(Peer member, long joinedVersion) {
+        try {
+            ReplicaRoster roster = decide(MemberOps.Edit.NONE);
+            // A replica with an earlier origin answers without handing anything over.
+            return roster.joined().getOrDefault(member, Long.MAX_VALUE) == joinedVersion
+                    && new RosterHandover(calls, shard, roster, member).attempt(calls.deadline());
+        } catch (AdminException e) {
+            progress.accept(member.id().node() + " cannot hand its writes over: " + e.getMessage());
+            return false;
+        }
+    }
+
+    /** Gives a member that has lost its replica a new origin, in one change. */
+    void renew(Peer member) {
+        ReplicaRoster before = decide(MemberOps.Edit.NONE);
+        NodeId node = member.id().node();
+        Peer listed = before.on(node).orElseThrow(() -> PeerReplacement.notAMember(shard.shard(), node));
+        ReplicaRoster after = decide(new MemberOps.Edit(
+                Optional.of(listed), Optional.of(node), Optional.empty(), Optional.of(before.version())));
+        if (after.joined().getOrDefault(listed, -1L) <= before.version()) {
+            throw new AdminException(
+                    ShardMembers.CHANGED,
+                    "the replicas of shard " + shard.shard()
+                            + " changed meanwhile, or the metadata leader needs an upgrade; repeat the repair");
+        }
+    }
+
     private RosterChanges expecting(ShardMembers members) {
         return new RosterChanges(calls, shard, condition.withMembers(members), progress);
     }

@@ -39,6 +39,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
@@ -77,13 +78,14 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     /** Null until {@link #listen} has built it. */
     private volatile RaftServer server;
 
-    RatisEngine(HostConfig config, Supplier<GrpcServices.Customizer> services, HostContext host) {
+    RatisEngine(HostConfig config, Supplier<GrpcServices.Customizer> services, HostContext host) throws IOException {
         this.config = config;
         this.services = services;
         this.host = host;
         this.dialer = new RatisDialer(host.addresses());
         RatisSettings settings = config.raft();
         this.directory = new RaftDirectory(host.directory(), settings.appenderBytes());
+        directory.reveal();
         this.nodes = new OtherNodes(config, host.peers(), connections, this, host.executors());
         this.node = new RatisNode(
                 this::server,
@@ -108,7 +110,15 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     }
 
     @Override
+    public void scrub(UUID group, LongConsumer bytesRead) throws IOException {
+        directory.scrub(group, bytesRead);
+    }
+
+    @Override
     public void inspect(UUID group) throws IOException {
+        if (host.file(group).state() == ShardFile.State.OPEN) {
+            directory.checkHasVote(group);
+        }
         directory.scan(group);
         new PurgedSegments(directory.of(group)).free();
     }
@@ -119,7 +129,14 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         sync.install(parameters);
         new RaftRecipientCheck(config.self()).install(parameters);
         nodes.share(parameters);
-        server = build(parameters);
+        for (UUID group : host.groupsToKeepClosed()) {
+            directory.hide(group);
+        }
+        try {
+            server = build(parameters);
+        } finally {
+            directory.reveal();
+        }
         dialer.install(server);
         try {
             server.start();

@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's data directory, locked for this process until closed.
@@ -31,7 +33,9 @@ import java.util.stream.Stream;
  * Everything else in it belongs to others. Thread-safe.
  */
 public final class NodeDirectory implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeDirectory.class);
     private static final String NODE = "NODE";
+    private static final String COPY = "NODE.copy";
     private static final String LOCK = "LOCK";
     private static final String REMOVED = "REMOVED";
     /** What may lie in a directory that is formatted: leftovers of a format that was interrupted, and what mkfs puts there. */
@@ -78,7 +82,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static NodeDirectory openLocked(Path directory, FileChannel lock, NodeId node, RandomGenerator random)
             throws IOException {
         Path file = directory.resolve(NODE);
-        if (!Files.exists(file)) {
+        if (!hasIdentity(directory)) {
             refuseForeignFiles(directory);
             NodeIdentity fresh = new NodeIdentity(node, drawIncarnation(random), Optional.empty());
             PlaceFile.begin(directory, random);
@@ -90,9 +94,43 @@ public final class NodeDirectory implements AutoCloseable {
         return new NodeDirectory(directory, lock, false, found);
     }
 
+    private static boolean hasIdentity(Path directory) {
+        return Files.exists(directory.resolve(NODE))
+                || Files.exists(directory.resolve(COPY)) && Files.exists(directory.resolve("shards"));
+    }
+
+    private static NodeIdentity read(Path file) throws IOException {
+        return NodeFile.decode(Bytes.wrap(Files.readAllBytes(file)), file);
+    }
+
+    private static NodeIdentity readEither(Path directory) throws IOException {
+        try {
+            return read(directory.resolve(Files.exists(directory.resolve(NODE)) ? NODE : COPY));
+        } catch (DataDirectoryException e) {
+            if (e.problem() != Problem.DAMAGED || Files.notExists(directory.resolve(COPY))) {
+                throw e;
+            }
+            log.warn("{} is damaged; using {}", directory.resolve(NODE), COPY);
+            return read(directory.resolve(COPY));
+        }
+    }
+
+    /** Stores the identity twice, and rewrites a damaged file. Call it once the node is in a cluster, when its identity is final. */
+    public synchronized void keepCopy() {
+        for (Path file : List.of(path.resolve(NODE), path.resolve(COPY))) {
+            try {
+                if (Files.notExists(file)
+                        || !Bytes.wrap(Files.readAllBytes(file)).equals(NodeFile.encode(identity))) {
+                    write(file, identity);
+                }
+            } catch (IOException e) {
+                log.warn("cannot write {}, and tries again at the next start: {}", file, e.toString());
+            }
+        }
+    }
+
     private static NodeIdentity identityOf(Path directory, NodeId node) throws IOException {
-        Path file = directory.resolve(NODE);
-        NodeIdentity found = NodeFile.decode(Bytes.wrap(Files.readAllBytes(file)), file);
+        NodeIdentity found = readEither(directory);
         if (!found.node().equals(node)) {
             throw new DataDirectoryException(
                     Problem.FOREIGN_NODE,
@@ -117,7 +155,7 @@ public final class NodeDirectory implements AutoCloseable {
             if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
                 throw new IOException(existing + " is not a writable directory");
             }
-            if (Files.exists(directory.resolve(NODE))) {
+            if (hasIdentity(directory)) {
                 identityOf(directory, node);
                 PlaceFile.refuseCopy(directory);
             } else if (existing.equals(directory)) {
@@ -129,7 +167,7 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     private static void refuseForeignFiles(Path directory) throws IOException {
-        if (Files.exists(directory.resolve(NODE))) {
+        if (hasIdentity(directory)) {
             return;
         }
         try (Stream<Path> content = Files.list(directory)) {

@@ -91,7 +91,7 @@ final class PlaceFile {
     private static Optional<String> said(Path directory) throws IOException {
         Path file = directory.resolve(NAME);
         return Files.exists(file)
-                ? Optional.of(Files.readString(file, StandardCharsets.UTF_8)
+                ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                         .lines()
                         .findFirst()
                         .orElse("")

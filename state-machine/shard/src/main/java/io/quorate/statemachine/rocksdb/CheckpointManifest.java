@@ -5,6 +5,7 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.UnsupportedVersionException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -88,9 +89,11 @@ record CheckpointManifest(Position position, List<FileEntry> files) {
         int version = Short.toUnsignedInt(in.getShort(8));
         int flags = Short.toUnsignedInt(in.getShort(10));
         if (version < 1 || version > VERSION || flags != 0) {
-            throw new CorruptFormatException("checkpoint format version " + version + ", flags " + flags
-                    + "; this build knows versions up to " + VERSION
-                    + " without flags: open it with the build that wrote it, or a newer one");
+            throw new CorruptFormatException(
+                    "checkpoint format version " + version + ", flags " + flags
+                            + "; this build knows versions up to " + VERSION
+                            + " without flags: open it with the build that wrote it, or a newer one",
+                    new UnsupportedVersionException("checkpoint format version " + version));
         }
         Bytes body = Decoder.verified("checkpoint manifest", bytes);
         return Decoder.decode("checkpoint manifest", body, CheckpointManifest::decodeBody);

@@ -7,6 +7,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.LongConsumer;
 
 /** A checkpoint on disk, to be verified and brought into a live directory. Changes nothing in it. */
 final class CheckpointReader {
@@ -24,9 +25,14 @@ final class CheckpointReader {
      * @throws StateStoreException if anything is missing, damaged or of an unknown version; names the file
      */
     static CheckpointReader verify(Path directory) {
+        return verify(directory, bytes -> {});
+    }
+
+    static CheckpointReader verify(Path directory, LongConsumer bytesRead) {
         CheckpointManifest manifest = readManifest(directory);
         for (FileEntry file : manifest.files()) {
             verify(directory.resolve(file.name()), file);
+            bytesRead.accept(file.sizeBytes());
         }
         return new CheckpointReader(directory, manifest);
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -142,5 +143,10 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
             throw new IllegalStateException("stores still open: " + inUse);
         }
         shared.close();
+    }
+
+    @Override
+    public void verify(Path checkpoint, LongConsumer bytesRead) {
+        CheckpointReader.verify(checkpoint, bytesRead);
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.statemachine.rocksdb;
 
 import io.quorate.statemachine.identity.Rebuilding;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.wal.log.CorruptFormatException;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.rocksdb.RocksDBException;
@@ -22,14 +23,14 @@ final class StoreErrors {
         } else if (isCorruption(cause)) {
             message +=
                     "; the running state is damaged. Restart the node first, which makes it anew from the last checkpoint and the"
-                            + " log. Only if damage is named again, rebuild the node. " + Rebuilding.steps(directory);
+                            + " log. " + Rebuilding.STEPS;
         }
         return new StateStoreException(message, cause);
     }
 
     /** A file of a checkpoint that is not as it was written. */
     static StateStoreException damaged(Path file, String what) {
-        return new StateStoreException(damageMessage(file, what));
+        return damaged(file, what, new CorruptFormatException(file + " " + what));
     }
 
     static StateStoreException damaged(Path file, String what, Exception cause) {
@@ -37,7 +38,7 @@ final class StoreErrors {
     }
 
     private static String damageMessage(Path file, String what) {
-        return "checkpoint file " + file + " " + what + ". " + Rebuilding.steps(file);
+        return "checkpoint file " + file + " " + what + ". " + Rebuilding.STEPS;
     }
 
     private static boolean isDiskFull(Exception cause) {

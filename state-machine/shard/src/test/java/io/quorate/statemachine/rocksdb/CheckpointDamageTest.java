@@ -100,7 +100,7 @@ class CheckpointDamageTest {
             assertThatThrownBy(() -> factory.open(root.resolve("live"), Optional.of(damaged)))
                     .isInstanceOf(StateStoreException.class)
                     .hasMessageContaining(damaged.resolve(name).toString())
-                    .hasMessageContaining("To rebuild this node from the others");
+                    .hasMessageContaining("quorate repair");
             assertThatThrownBy(() -> RocksDbStateStoreFactory.verify(damaged)).hasMessageContaining(name);
         }
     }
@@ -268,7 +268,7 @@ class CheckpointDamageTest {
                     .hasMessageContaining(live.toString())
                     .hasMessageFindingMatch("\\d+\\.sst")
                     .hasMessageContaining("Restart the node first")
-                    .hasMessageContaining("To rebuild this node from the others");
+                    .hasMessageContaining("quorate repair");
         }
 
         try (StateStore store = factory.open(live, Optional.of(checkpoint))) {

@@ -69,7 +69,9 @@ public final class RosterOperations {
             Optional<Peer> present = roster.on(peer.id().node());
             boolean wiped =
                     present.filter(earlier -> !earlier.id().equals(peer.id())).isPresent();
-            if (wiped
+            // A repair names the version, so that a repeated call does not give the same peer yet another origin.
+            boolean refilled = present.isPresent() && edit.version().equals(Optional.of(roster.version()));
+            if ((wiped || refilled)
                     && roster.joined().size() > 1
                     && edit.replaces().equals(Optional.of(peer.id().node()))) {
                 return roster.without(present.get()).with(peer);

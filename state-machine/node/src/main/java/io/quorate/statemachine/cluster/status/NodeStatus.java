@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param problem why it cannot begin to serve
  * @param run identifies this start of its process
  * @param unopened why shards could not be opened, by their names
+ * @param damaged why replicas need a repair, by the names of their shards
  * @param others further addresses at which to look for a shard
  * @param metadataGeneration of the metadata from which {@code lowestGenerations} come
  * @param lowestGenerations that may serve, by shard
@@ -40,6 +41,7 @@ public record NodeStatus(
         @OrNull Optional<ClusterId> cluster,
         List<ReplicaStatus> shards,
         @IfSet Map<String, String> unopened,
+        @IfSet Map<String, String> damaged,
         @IfSet List<String> others,
         Optional<Generation> metadataGeneration,
         @IfSet Map<String, Generation> lowestGenerations,

@@ -37,6 +37,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         ACCESS_FILE_REJECTED(Severity.WARNING, "Correct the file; the node's log names each mistake."),
         TWO_SIDES(Severity.WARNING, "Let the nodes reach each other, or stop the outdated one."),
         STALE_STATE(Severity.WARNING, "If it lasts, follow the message, and keep the node's data directory."),
+        REPLICA_DAMAGED(Severity.WARNING, "Run 'quorate repair', and check the node's disk."),
         REPLICA_DIVERGED(Severity.WARNING, "Run 'quorate verify', then rebuild the replica that differs."),
         REPLICA_SET_ASIDE(Severity.WARNING, "Save its writes with 'quorate salvage read', then discard it."),
         REPLICA_MISSING(Severity.WARNING, "If it lasts, remove the member and add it again."),

@@ -102,11 +102,13 @@ final class ClusterJudge {
         }
         List<ClusterStatus.Node> nodes = judgeNodes();
         census.nodes().forEach(this::addReported);
-        setAside.forEach(kept -> add(
-                Code.REPLICA_SET_ASIDE,
-                kept.node(),
-                kept.shard().name(),
-                SetAsideReplica.finding(List.of(kept)).orElseThrow()));
+        setAside.stream()
+                .filter(kept -> !awaitsRepair(kept.node(), kept.shard().name()))
+                .forEach(kept -> add(
+                        Code.REPLICA_SET_ASIDE,
+                        kept.node(),
+                        kept.shard().name(),
+                        SetAsideReplica.finding(List.of(kept)).orElseThrow()));
         findMoves();
         replicas.keySet().forEach(shard -> rivalsOf(shard).ifPresent(text -> add(Code.TWO_SIDES, "", shard, text)));
         Set<String> names = new TreeSet<>(records.keySet());
@@ -214,6 +216,7 @@ final class ClusterJudge {
     private void addReported(NodeStatus node) {
         String name = node.node().value();
         node.accessProblem().ifPresent(why -> add(Code.ACCESS_FILE_REJECTED, name, "", name + ": " + why));
+        node.damaged().forEach((shard, why) -> addOfReplica(Code.REPLICA_DAMAGED, name, shard, why));
         node.stale().forEach(text -> add(Code.STALE_STATE, name, "", text));
         for (NodeStatus.Lapse lapse : node.lapses()) {
             Code code =
@@ -343,6 +346,9 @@ final class ClusterJudge {
 
     private void judgeMember(String shard, ShardCondition.Member member) {
         String node = member.node();
+        if (member.replica().isEmpty() && awaitsRepair(node, shard)) {
+            return;
+        }
         if (member.replica().isEmpty()) {
             boolean differed = setAside.stream()
                     .anyMatch(kept -> kept.node().equals(node)
@@ -360,6 +366,10 @@ final class ClusterJudge {
                     .orElse(ShardCondition.isBehind(replica) ? Code.REPLICA_BEHIND : Code.REPLICA_PROBLEM);
             addOfReplica(code, node, shard, ShardCondition.complaint(replica).orElseThrow());
         }
+    }
+
+    private boolean awaitsRepair(String node, String shard) {
+        return serving.containsKey(node) && serving.get(node).damaged().containsKey(shard);
     }
 
     private void addOfReplica(Code code, String node, String shard, String text) {

@@ -28,6 +28,7 @@ import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
 import io.quorate.statemachine.cluster.protocol.SkipOps;
@@ -464,6 +465,12 @@ public final class NodeOperations implements AdminHandler {
     private ShardOps.Opened openShard(ShardOps.Open request) {
         ShardDescriptor descriptor = request.descriptor();
         checkMeant(request.peer());
+        if (shards().damaged().hasLostVotes(descriptor)) {
+            throw new AdminException(
+                    RepairOps.VOTES_LOST,
+                    "node " + node.identity().node() + " has lost its votes in shard " + descriptor.shard()
+                            + "; run 'quorate repair'");
+        }
         try {
             if (request.found()) {
                 shards().found(descriptor, request.firstState());

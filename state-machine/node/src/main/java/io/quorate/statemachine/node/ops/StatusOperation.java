@@ -93,6 +93,7 @@ final class StatusOperation {
                 self.cluster(),
                 replicas,
                 failures,
+                host.map(shards -> shards.damaged().reasons()).orElse(Map.of()),
                 host.map(shards -> others(shards, named, all)).orElse(List.of()),
                 facts.map(ClusterFacts::era),
                 floors,

@@ -92,7 +92,6 @@ public final class UnreadableLog {
     public Optional<String> problem() {
         Optional<RaftServer.Division> open = view.open();
         return open.filter(division -> has(division.getRaftLog().getStartIndex()))
-                .map(division -> division.getRaftStorage().getStorageDir().getRoot())
-                .map(directory -> what + ". " + Rebuilding.steps(directory.toPath()));
+                .map(division -> what + ". " + Rebuilding.STEPS);
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -59,6 +60,18 @@ final class LogInspector {
         }
         checkBeginning();
         checkFloor();
+    }
+
+    /** Checks only the closed segments, so the log may be in use. */
+    void inspectClosed(LongConsumer progress) throws IOException {
+        List<SegmentName> segments = list();
+        for (SegmentName segment : segments.subList(leftOverFromPurge(segments), segments.size())) {
+            if (!segment.open()) {
+                long before = bytesRead;
+                check(segment, segment.end() + 1);
+                progress.accept(bytesRead - before);
+            }
+        }
     }
 
     long firstIndex() {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft.scan;
 
 import io.quorate.statemachine.identity.Rebuilding;
+import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -15,7 +16,10 @@ public final class RaftLogDamagedException extends IOException {
     private final transient Damage damage;
 
     public RaftLogDamagedException(Path groupDirectory, Damage damage) {
-        super("Raft log of " + groupDirectory + " is not opened. " + damage + ". " + Rebuilding.steps(groupDirectory));
+        super(
+                "Raft log of " + groupDirectory + " is not opened. " + damage + ". " + Rebuilding.STEPS,
+                // An intact entry may only be larger than the present settings allow.
+                damage.kind() == DamageKind.UNREADABLE_ENTRY ? null : new CorruptFormatException(damage.toString()));
         this.groupDirectory = groupDirectory;
         this.damage = damage;
     }

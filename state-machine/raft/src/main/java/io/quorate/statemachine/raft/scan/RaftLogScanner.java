@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft.scan;
 
 import io.quorate.statemachine.raft.sync.CommittedFloor;
 import io.quorate.statemachine.raft.sync.VoteRecord;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -224,5 +226,14 @@ public final class RaftLogScanner {
                 .filter(file -> SegmentName.isClosedWith(file, index))
                 .map(directory::resolve)
                 .findAny();
+    }
+
+    /** Checks the closed segments of a group that is open, and reports the size of each. */
+    public static void scrub(Path groupDirectory, ScanBounds bounds, LongConsumer bytesRead) throws IOException {
+        try {
+            new LogInspector(groupDirectory.resolve(CURRENT), bounds).inspectClosed(bytesRead);
+        } catch (DamageFound e) {
+            throw DiskErrors.damage("the Raft log of " + groupDirectory + ": " + e.damage());
+        }
     }
 }

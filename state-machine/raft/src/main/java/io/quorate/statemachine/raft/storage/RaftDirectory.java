@@ -8,13 +8,16 @@ import io.quorate.statemachine.raft.sync.VoteMirror;
 import io.quorate.statemachine.raft.sync.VoteRecord;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public record RaftDirectory(Path root, int maxEntryBytes) {
     private static final Logger log = LoggerFactory.getLogger(RaftDirectory.class);
+    private static final String HIDDEN = ".closed";
     private static final VoteRecord NO_VOTE = new VoteRecord(0, "");
 
     public Path of(UUID group) {
@@ -74,6 +78,39 @@ public record RaftDirectory(Path root, int maxEntryBytes) {
         } catch (IOException | CorruptFormatException e) {
             log.warn("what this peer promised in group {} cannot be read; it must not join it again", group, e);
             return PeerMemory.LOST;
+        }
+    }
+
+    /** Fails if a group that has run has lost all of its log directory, which a scan would take for a new group. */
+    public void checkHasVote(UUID group) throws IOException {
+        Path current = of(group).resolve("current");
+        if (Files.notExists(current.resolve("raft-meta")) && Files.notExists(current.resolve(VoteMirror.FILE_NAME))) {
+            throw DiskErrors.damage("the record of its votes in " + current + " is gone");
+        }
+    }
+
+    public void scrub(UUID group, LongConsumer bytesRead) throws IOException {
+        long snapshot = new CheckpointStorage(of(group).resolve("sm"))
+                .newest()
+                .map(StateCheckpoint::index)
+                .orElse(-1L);
+        RaftLogScanner.scrub(of(group), new ScanBounds(snapshot, -1, maxEntryBytes), bytesRead);
+    }
+
+    /** Renames a group until {@link #reveal}, because a starting Ratis opens every directory that is named like a group. */
+    public void hide(UUID group) throws IOException {
+        if (holds(group)) {
+            DurableFiles.move(of(group), root.resolve(group + HIDDEN));
+        }
+    }
+
+    /** Undoes every {@link #hide}, including those of a process that crashed. */
+    public void reveal() throws IOException {
+        try (DirectoryStream<Path> hidden = Files.newDirectoryStream(root, "*" + HIDDEN)) {
+            for (Path group : hidden) {
+                DurableFiles.move(
+                        group, root.resolve(group.getFileName().toString().replace(HIDDEN, "")));
+            }
         }
     }
 }

@@ -1,10 +1,12 @@
 package io.quorate.statemachine.raft.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.statemachine.raft.node.RaftNode;
 import io.quorate.statemachine.raft.sync.CommittedFloor;
+import io.quorate.wal.io.DiskErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -198,6 +200,22 @@ class RaftLogScannerTest {
     }
 
     @Test
+    void aScrubFindsDamageInClosedSegmentsAndIgnoresTheOpenOne() throws IOException {
+        log.write(log.open(), new byte[] {1, 2, 3});
+        List<Long> sizes = new ArrayList<>();
+        RaftLogScanner.scrub(log.groupDirectory(), BOUNDS, sizes::add);
+        assertThat(sizes).hasSize(log.segments().size() - 1);
+
+        SegmentName closed = log.segments().get(1);
+        byte[] bytes = log.read(closed);
+        bytes[lastEntry(bytes) + 9] ^= 4;
+        log.write(closed, bytes);
+        assertThatThrownBy(() -> RaftLogScanner.scrub(log.groupDirectory(), BOUNDS, sizes::add))
+                .hasMessageContaining(closed.file())
+                .matches(DiskErrors::isDamage);
+    }
+
+    @Test
     void closedSegmentsMustBeWhole() throws IOException {
         SegmentName closed = log.segments().get(1);
         byte[] bytes = log.read(closed);
@@ -343,8 +361,7 @@ class RaftLogScannerTest {
                 .hasMessageContaining(log.groupDirectory().toString())
                 .hasMessageContaining(closed.file())
                 .hasMessageContaining("offset 8")
-                .hasMessageContaining("quorate peers remove")
-                .hasMessageContaining("quorate peers add");
+                .hasMessageContaining("quorate repair");
     }
 
     private ScanReport prepare() throws IOException {

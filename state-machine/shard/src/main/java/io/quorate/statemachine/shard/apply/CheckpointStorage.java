@@ -1,8 +1,12 @@
 package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.files.FileCheckpoint;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +112,7 @@ public final class CheckpointStorage {
     }
 
     /** Checkpoints, oldest first. Directories that are no finished checkpoint have other names and are not seen. */
-    private List<StateCheckpoint> list() throws IOException {
+    public List<StateCheckpoint> list() throws IOException {
         List<StateCheckpoint> found = new ArrayList<>();
         if (Files.isDirectory(directory)) {
             try (Stream<Path> entries = Files.list(directory)) {
@@ -118,6 +123,19 @@ public final class CheckpointStorage {
         }
         found.sort(Comparator.comparingLong(StateCheckpoint::epoch).thenComparingLong(StateCheckpoint::index));
         return found;
+    }
+
+    /** Reads a checkpoint of any kind, and runs no code of the application. */
+    public static void verify(Path checkpoint, StateStoreFactory stores, LongConsumer bytesRead) throws IOException {
+        try {
+            if (FileCheckpoint.hasPartsIn(checkpoint)) {
+                FileCheckpoint.verified(checkpoint, bytesRead);
+            } else {
+                stores.verify(checkpoint, bytesRead);
+            }
+        } catch (StateStoreException | CorruptFormatException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     public static String nameOf(long term, long index) {

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -48,6 +49,15 @@ public final class WitnessStore implements StateStore, StateView {
             Position opened = checkpoint.map(WitnessStore::read).orElse(Position.START);
             advance(opened);
             return new WitnessStore(held::get, opened);
+        }
+
+        @Override
+        public void verify(Path checkpoint, LongConsumer bytesRead) {
+            if (Files.notExists(checkpoint.resolve(FILE))) {
+                String what = checkpoint.resolve(FILE) + " is missing";
+                throw new StateStoreException(what, new CorruptFormatException(what));
+            }
+            read(checkpoint);
         }
     }
 

@@ -102,6 +102,11 @@ public final class HostContext implements EngineContext {
         return host.lives().file(group);
     }
 
+    /** Returns the stored groups that are damaged, or that no shard file describes. */
+    public Set<UUID> groupsToKeepClosed() {
+        return host.lives().damage().closedGroups();
+    }
+
     public FirstState firstState(UUID group) {
         return host.directory().firstState(group);
     }

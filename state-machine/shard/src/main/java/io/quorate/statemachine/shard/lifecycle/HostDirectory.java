@@ -3,23 +3,27 @@ package io.quorate.statemachine.shard.lifecycle;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusEngine;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * What a shard host keeps on disk. What it holds is looked at before an engine opens it: damage and foreign data are refused by name.
+ * What a shard host keeps on disk. {@link StoredShards} checks it before an engine opens it.
  *
  * <pre>
  * data directory
  *   shards/NAME.shard      what is served here ({@link ShardFile})
  *   shards/GROUP.marks     entries of it that are held or skipped ({@link io.quorate.statemachine.shard.apply.EntryMarks})
  *   shards/GROUP.applied   the newest applied batch; GROUP.differs marks a disputed state ({@link ReplicaComparisons})
+ *   shards/NAME.damaged    why a replica awaits its repair; NAME.aside: why it is being set aside ({@link DamageRecords})
  *   raft/GROUP/            Ratis: log, vote, and sm/checkpoint.TERM_INDEX; purged/ has segments whose space is being freed
  *   engines/NAME/          the files of another engine
  *   checkpoints/GROUP/     checkpoint.EPOCH_INDEX of a shard of another engine
@@ -93,43 +97,37 @@ final class HostDirectory {
         return shardFiles.resolve(group + ".marks");
     }
 
-    /**
-     * Reads what is served here and looks at its logs. Removals that a crash interrupted are finished first: Ratis cannot open what is
-     * left of a group, and would take all others down with it.
-     *
-     * @throws IOException if something is damaged or foreign: names it and says what to do
-     */
-    List<ShardFile> read(AdmittedGroups.Lookup engines) throws IOException {
-        List<ShardFile> found = new ArrayList<>();
-        for (ShardFile file : ShardFile.readAll(shardFiles)) {
-            check(file, engines);
-            found.add(
-                    file.state() == ShardFile.State.REMOVING
-                            ? delete(remembered(file), engines.of(file.descriptor()))
-                            : file);
-        }
-        return found;
+    /** Returns where an engine's damaged shared files wait until each of their replicas is set aside. */
+    Path damagedEngine(String name) {
+        return root.resolve("engines").resolve(name + ".damaged");
+    }
+
+    Path checkpointsOf(ShardDescriptor shard) {
+        return shard.consensus().equals(Consensus.RAFT)
+                ? raft.resolve(shard.groupId().toString()).resolve("sm")
+                : checkpoints(shard.groupId());
+    }
+
+    /** Returns the groups that have a log or checkpoints here. */
+    Set<UUID> storedGroups() {
+        return Stream.of(raft, root.resolve("checkpoints"), engine(Consensus.GOSSIP.engine()))
+                .flatMap(parent -> Stream.ofNullable(parent.toFile().list()))
+                .flatMap(Stream::of)
+                .filter(name -> name.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"))
+                .map(UUID::fromString)
+                .collect(Collectors.toSet());
     }
 
     /** What is left of a group says nothing for certain: what its peer promised is in the file, or nobody knows. */
-    private static ShardFile remembered(ShardFile removing) {
+    static ShardFile remembered(ShardFile removing) {
         boolean isRaft = removing.descriptor().consensus().equals(Consensus.RAFT);
         return removing.memory().isPresent() || !isRaft ? removing : removing.remembering(PastVotes.LOST);
     }
 
-    private void check(ShardFile file, AdmittedGroups.Lookup engines) throws IOException {
+    void checkCluster(ShardFile file) throws IOException {
         if (!file.descriptor().cluster().equals(cluster)) {
             throw new IOException("shard " + file.descriptor().shard() + " in " + shardFiles + " belongs to cluster "
                     + file.descriptor().cluster() + ", this node to " + cluster);
-        }
-        if (file.state() == ShardFile.State.REMOVED) {
-            return;
-        }
-        UUID group = file.descriptor().groupId();
-        ConsensusEngine engine = engines.of(file.descriptor());
-        checkHeld(file, engine);
-        if (engine instanceof PortEngine port && engine.holds(group) && file.state() != ShardFile.State.REMOVING) {
-            port.inspect(group);
         }
     }
 
@@ -140,10 +138,8 @@ final class HostDirectory {
             String log = engine instanceof PortEngine
                     ? "Raft directory " + raft.resolve(group.toString())
                     : "log in " + engine(file.descriptor().consensus().engine());
-            throw new IOException(
-                    "shard " + file.descriptor().shard() + ": its " + log
-                            + " is gone, and with it this peer's memory of its votes; "
-                            + "move the data directory away, keep it until the cluster is healthy, and add this node again as a new peer");
+            throw DiskErrors.damage("shard " + file.descriptor().shard() + ": its " + log
+                    + " is gone, and with it this peer's memory of its votes");
         }
     }
 

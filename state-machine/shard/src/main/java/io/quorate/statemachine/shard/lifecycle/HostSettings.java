@@ -3,10 +3,12 @@ package io.quorate.statemachine.shard.lifecycle;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.apply.KeptLog;
+import io.quorate.statemachine.shard.apply.WitnessStore;
 import io.quorate.statemachine.shard.batch.WriteLimits;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,4 +45,8 @@ public record HostSettings(
         Duration tick,
         Supplier<KeptLog> kept,
         Function<String, ManagedChannel> connect,
-        Optional<AddressExchange.Settings> exchange) {}
+        Optional<AddressExchange.Settings> exchange) {
+    StateStoreFactory storesOf(ShardDescriptor shard) {
+        return shard.isWitness(self) ? new WitnessStore.Factory() : stores;
+    }
+}

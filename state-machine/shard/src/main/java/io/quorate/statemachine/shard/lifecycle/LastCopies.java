@@ -5,8 +5,11 @@ import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.io.LinkedTrees;
+import io.quorate.wal.recovery.LogSalvage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,16 +40,14 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
     /** Copies a closed replica durably. The caller may delete it only if this returns. */
     Optional<SetAsideReplica> keep(ShardDescriptor shard, ConsensusEngine engine, String reason) throws IOException {
         UUID group = shard.groupId();
-        Path checkpoints = engine instanceof PortEngine
-                ? directory
-                        .engine(shard.consensus().engine())
-                        .resolve(group.toString())
-                        .resolve("sm")
-                : directory.checkpoints(group);
+        ClosedGroup stored = engine.holds(group) || shard.consensus().isMultiMaster()
+                ? engine.closed(shard)
+                : new LostLog(directory.damagedEngine(shard.consensus().engine()));
         ReplicaCopy.Parts parts = new ReplicaCopy.Parts(
-                shard, engine.closed(shard), checkpoints, directory.committed(group), directory.marks(group));
-        Optional<SetAsideReplica> kept = new ReplicaCopy(
-                        parts, settings.stores(), settings.applications().apply(shard.application()))
+                shard, stored, directory.checkpointsOf(shard), directory.committed(group), directory.marks(group));
+        ReplicaCopy copy = new ReplicaCopy(
+                parts, settings.stores(), settings.applications().apply(shard.application()));
+        Optional<SetAsideReplica> kept = (reason.startsWith(SetAsideReplica.DAMAGED) ? copy.damaged() : copy)
                 .to(
                         new SetAsideDirectory(
                                 settings.dataDirectory().toAbsolutePath().normalize()),
@@ -60,5 +61,18 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
                 reason,
                 replica.id()));
         return kept;
+    }
+
+    /** Stands for a log that its engine no longer has. The remains are those of a damaged shared log, if there are any. */
+    private record LostLog(Path remains) implements ClosedGroup.Ordered {
+        @Override
+        public void copyTo(Path target) throws IOException {
+            LinkedTrees.link(remains, target);
+        }
+
+        @Override
+        public void replay(long afterIndex, LogSalvage.Entries into) throws IOException {
+            throw new IOException("the log after its checkpoint is damaged or gone");
+        }
     }
 }

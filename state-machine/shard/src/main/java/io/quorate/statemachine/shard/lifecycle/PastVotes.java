@@ -9,7 +9,7 @@ package io.quorate.statemachine.shard.lifecycle;
  * @param lastIndex the index of that entry; -1 if it had none
  */
 public record PastVotes(long term, String votedFor, long lastTerm, long lastIndex) {
-    /** Stands for promises that cannot be read any more. Such a peer must not join again. */
+    /** Stands for promises that cannot be read any more. Such a peer joins again only with a {@link VoteFloor}. */
     public static final PastVotes LOST = new PastVotes(0, "", Long.MAX_VALUE, Long.MAX_VALUE);
 
     public PastVotes {

@@ -6,7 +6,6 @@ import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.EntryMarks;
 import io.quorate.statemachine.shard.apply.EntrySkips;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
-import io.quorate.statemachine.shard.apply.WitnessStore;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.log.CommittedLog;
 import io.quorate.statemachine.shard.log.MissingEntries;
@@ -35,7 +34,7 @@ record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext
         AppliedState state = new AppliedState(
                 descriptor,
                 config.applications().apply(descriptor.application()),
-                descriptor.isWitness(config.self()) ? new WitnessStore.Factory() : config.stores(),
+                config.storesOf(descriptor),
                 directory.live(group),
                 marks,
                 committed);

@@ -144,7 +144,8 @@ public final class ReplicaRecovery {
                                 .filter(Slot::holdsBack)
                                 .map(Slot::name)
                                 .toList()));
-            } else if (host.lives().file(shard.groupId()).state() == ShardFile.State.OPEN) {
+            } else if (host.lives().file(shard.groupId()).state() == ShardFile.State.OPEN
+                    && !host.lives().damage().isClosed(shard)) {
                 all.add(SurvivingReplica.closed(host.settings().self(), shard));
             }
         }

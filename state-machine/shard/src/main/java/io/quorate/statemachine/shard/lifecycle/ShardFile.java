@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 
 /**
  * What a node remembers of a shard that it serves: one text file {@code shards/NAME.shard}, replaced atomically.
@@ -64,8 +66,18 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
 
     private static final String MAGIC = "QUORATE-SHARD 1 ";
     private static final String MAGIC_WITH_ENGINE = "QUORATE-SHARD 2 ";
-    private static final String SUFFIX = ".shard";
+    private static final Pattern NEWER = Pattern.compile("QUORATE-SHARD ([3-9]|\\d{2,4}) ");
+    static final String SUFFIX = ".shard";
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** Returns true if the replica has begun and is not being removed. */
+    boolean isStored() {
+        return state == State.OPEN || state == State.CREATING;
+    }
+
+    boolean hasLostVotes() {
+        return memory.filter(PastVotes::isLost).isPresent();
+    }
 
     ShardFile withState(State newState) {
         return new ShardFile(descriptor, newState, founds, memory);
@@ -119,10 +131,27 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
 
     /** Reads all shard files of a directory. */
     static List<ShardFile> readAll(Path directory) throws IOException {
+        return readAll(directory, (shard, damage) -> {
+            throw damage;
+        });
+    }
+
+    /** The same, but reports and skips damaged files. A file of a newer version is still refused. */
+    static List<ShardFile> readAll(Path directory, BiConsumer<String, CorruptFormatException> damaged)
+            throws IOException {
         List<ShardFile> found = new ArrayList<>();
         try (var entries = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
             for (Path entry : entries) {
-                found.add(read(entry));
+                try {
+                    found.add(read(entry));
+                } catch (CorruptFormatException e) {
+                    if (NEWER.matcher(Files.readString(entry, StandardCharsets.ISO_8859_1))
+                            .lookingAt()) {
+                        throw e;
+                    }
+                    String name = entry.getFileName().toString();
+                    damaged.accept(name.substring(0, name.length() - SUFFIX.length()), e);
+                }
             }
         }
         return found;
@@ -139,8 +168,7 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
         String body = text.substring(line + 1);
         String crc = String.format("%08x", Bytes.utf8(body).crc32c());
         if (!crc.equals(text.substring(MAGIC.length(), line))) {
-            throw new CorruptFormatException(
-                    file + " is damaged: its checksum is not that of its content; rebuild this node from its peers");
+            throw new CorruptFormatException(file + " is damaged: its checksum is not that of its content");
         }
         try {
             return decode(JSON.readTree(body));

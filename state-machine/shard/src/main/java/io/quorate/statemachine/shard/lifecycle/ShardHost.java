@@ -8,6 +8,7 @@ import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.address.AddressExchange;
+import io.quorate.statemachine.shard.address.SharedFiles;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.SkipMark;
@@ -80,6 +81,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final ShardLives lives;
     private final SoleProcess alone;
     private final NodeAuthority authority;
+    private final DamagedReplicas damaged;
     private final ReplicaComparisons comparisons;
     private final Map<ShardId, List<ReplicaFeed.Sink>> listeners = new ConcurrentHashMap<>();
     private volatile Optional<PortEngine> port = Optional.empty();
@@ -120,6 +122,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 this::serve);
         this.space = new HostSpace(settings.self(), directory, disk, lives.served());
         this.authority = new NodeAuthority(this);
+        this.damaged = new DamagedReplicas(this, disk);
         this.alone = new SoleProcess(
                 settings, recovery, lives, peers, addresses, transport.forEngine(AddressExchange.PROTOCOL), authority);
     }
@@ -127,13 +130,14 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /**
      * Opens what the data directory holds, and starts serving.
      *
-     * @throws IOException if the directory is damaged or foreign, or the port is taken
+     * @throws IOException if the directory is foreign or of a newer version, or the port is taken
      */
     public void start() throws IOException {
         PortEngine raft = engines.startPort();
         port = Optional.of(raft);
         lives.read();
         disk.look();
+        SharedFiles.dropDamaged(settings.dataDirectory(), settings.self());
         alone.check();
         PeerService service = new PeerService(settings, lives, alone, executors, raft, () -> stopping);
         comparisons.start(lives.descriptors());
@@ -152,12 +156,17 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     private void watch() {
         comparisons.tick();
+        damaged.tick();
         lives.served().watchProgress();
     }
 
     /** Returns the mutable list of a shard's listeners, which outlives its replicas. */
     public List<ReplicaFeed.Sink> listenersOf(ShardId shard) {
         return listeners.computeIfAbsent(shard, absent -> new CopyOnWriteArrayList<>());
+    }
+
+    public DamagedReplicas damaged() {
+        return damaged;
     }
 
     public ReplicaComparisons comparisons() {
@@ -457,6 +466,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     public void close() throws IOException {
         stopping = true;
         authority.close();
+        damaged.close();
         lives.served().replicas().forEach(HostedShard::close);
         ClosingGroups.awaitAnswers(
                 lives.served().all().stream().map(ServedReplicas.Served::shard).toList());

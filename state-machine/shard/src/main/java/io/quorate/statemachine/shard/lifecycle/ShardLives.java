@@ -8,12 +8,14 @@ import io.quorate.statemachine.shard.apply.SkipRefusedException;
 import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,8 +53,10 @@ final class ShardLives {
     private final Map<UUID, ShardFile> files = new ConcurrentHashMap<>();
     private final Reopening reopening = new Reopening();
 
-    /** The reasons of the replicas that could not be set aside yet, by group. A removal must not delete them; guarded by this. */
-    private final Map<UUID, String> toSetAside = new HashMap<>();
+    private final DamageRecords damage;
+
+    /** The ids of the copies that were made of damaged replicas since the start, by group; guarded by this. */
+    private final Map<UUID, String> copied = new HashMap<>();
 
     private final Reopening.Groups reopened = new Reopening.Groups() {
         @Override
@@ -85,14 +89,13 @@ final class ShardLives {
         this.preloads = preloads;
         this.copies = copies;
         this.makes = makes;
+        this.damage = new DamageRecords(config.self(), directory.shardFiles());
         this.served = new ServedReplicas(config.self(), groups);
     }
 
     /** Reads what is to be served; before any group is opened. */
     void read() throws IOException {
-        directory
-                .read(groups.engines())
-                .forEach(file -> files.put(file.descriptor().groupId(), file));
+        new StoredShards(config, directory, groups.engines(), damage, files).read();
         for (ShardDescriptor shard : descriptors()) {
             if (files.get(shard.groupId()).state() == ShardFile.State.OPEN) {
                 OfferedShards.checkStored(config, shard);
@@ -115,6 +118,10 @@ final class ShardLives {
         return fresh.driver();
     }
 
+    DamageRecords damage() {
+        return damage;
+    }
+
     ServedReplicas served() {
         return served;
     }
@@ -127,7 +134,7 @@ final class ShardLives {
     /** Of the shards that this node has, whether opened or not. */
     Collection<ShardDescriptor> descriptors() {
         return files.values().stream()
-                .filter(file -> file.state() == ShardFile.State.OPEN || file.state() == ShardFile.State.CREATING)
+                .filter(ShardFile::isStored)
                 .map(ShardFile::descriptor)
                 .toList();
     }
@@ -138,19 +145,46 @@ final class ShardLives {
         for (ShardDescriptor shard : descriptors()) {
             ShardFile file = files.get(shard.groupId());
             ConsensusEngine engine = engine(shard);
-            if (!engine.holds(shard.groupId())) {
+            if (damage.isClosed(shard) || !engine.holds(shard.groupId())) {
                 continue; // CREATING: its creator asks again
             }
             if (!served.contains(shard.groupId()) && engine.opensInParallel()) {
-                openings.add(() -> served.open(file));
+                openings.add(() -> openUnlessDamaged(file));
             } else if (!served.contains(shard.groupId())) {
-                served.open(file);
+                openUnlessDamaged(file);
             } else if (file.founds() && engine instanceof PortEngine port && port.isUnconfigured(shard.groupId())) {
                 // crashed before its first configuration entry: Ratis forgot the members, the vote is kept
                 reopen(file);
             }
         }
         ParallelSteps.run(config.self().node() + "-open", OPENING_THREADS, openings);
+    }
+
+    private void openUnlessDamaged(ShardFile file) throws IOException {
+        try {
+            served.open(file);
+        } catch (IOException | RuntimeException e) {
+            if (!DiskErrors.isDamage(e)) {
+                throw e;
+            }
+            damage.close(file.descriptor(), e.getMessage());
+        }
+    }
+
+    private void checkMayOpen(ShardDescriptor shard) throws IOException {
+        Optional<String> reason = damage.reasonToKeep(shard);
+        if (reason.isPresent()) {
+            throw new IOException("the replica of " + shard.shard() + " stays closed until 'quorate repair' has run: "
+                    + reason.get());
+        }
+    }
+
+    /** Takes the cluster's description of a replica whose shard file is damaged or gone, so that the replica can be set aside. */
+    synchronized void adopt(ShardDescriptor shard) {
+        if (damage.lacksFile(shard) && lives(shard.shard()).isEmpty()) {
+            damage.close(shard, DamagedReplicas.NO_FILE);
+            files.put(shard.groupId(), new ShardFile(shard, ShardFile.State.OPEN, false, Optional.empty()));
+        }
     }
 
     /** As {@link ShardHost#reopen}. */
@@ -166,11 +200,16 @@ final class ShardLives {
     private void reopen(ShardFile file) throws IOException {
         UUID group = file.descriptor().groupId();
         reopening.done(group);
+        checkMayOpen(file.descriptor());
         try {
             served.close(file.descriptor());
             directory.checkHeld(file, engine(file.descriptor()));
             served.open(file);
+            damage.found(file.descriptor(), Optional.empty());
         } catch (IOException | RuntimeException e) {
+            if (DiskErrors.isDamage(e)) {
+                damage.found(file.descriptor(), Optional.of(e.getMessage()));
+            }
             reopening.want(group);
             throw e;
         }
@@ -271,6 +310,7 @@ final class ShardLives {
     }
 
     private void checkMayFound(ShardDescriptor descriptor) throws IOException {
+        adopt(descriptor);
         ShardFile known = files.get(descriptor.groupId());
         OfferedShards.checkFounder(config, descriptor);
         if (known != null && (known.state() == ShardFile.State.REMOVING || known.state() == ShardFile.State.REMOVED)) {
@@ -279,7 +319,7 @@ final class ShardLives {
         }
     }
 
-    private void note(ShardFile file) throws IOException {
+    void note(ShardFile file) throws IOException {
         directory.write(file);
         files.put(file.descriptor().groupId(), file);
     }
@@ -294,6 +334,10 @@ final class ShardLives {
 
     private void open(ShardDescriptor descriptor, boolean founds) throws IOException {
         OfferedShards.check(config, descriptor);
+        adopt(descriptor);
+        if (files.containsKey(descriptor.groupId())) {
+            checkMayOpen(descriptor);
+        }
         ShardFile known = files.get(descriptor.groupId());
         if (known != null && (known.state() == ShardFile.State.OPEN || known.state() == ShardFile.State.CREATING)) {
             OfferedShards.checkSameKind(config, known.descriptor(), descriptor);
@@ -319,8 +363,7 @@ final class ShardLives {
         if (memory.filter(PastVotes::isLost).isPresent()) {
             throw new IOException(
                     config.self() + " was removed from shard " + descriptor.shard()
-                            + " when what it had promised there could not be read any more: it cannot come back under its identity;"
-                            + " move its other replicas away ('quorate nodes drain'), start it on an empty data directory, and add it as a new peer");
+                            + " when what it had promised there could not be read any more; add it with a newer 'quorate' command");
         }
         engine(descriptor); // an engine that cannot start leaves no file
         endOtherLives(descriptor);
@@ -358,7 +401,7 @@ final class ShardLives {
         }
     }
 
-    private List<ShardFile> lives(ShardId shard) {
+    List<ShardFile> lives(ShardId shard) {
         return files.values().stream()
                 .filter(file -> file.descriptor().shard().equals(shard))
                 .toList();
@@ -375,6 +418,7 @@ final class ShardLives {
 
     /** As {@link ShardHost#remove(ShardDescriptor)}. */
     synchronized void remove(ShardDescriptor descriptor) throws IOException {
+        adopt(descriptor);
         remove(descriptor.shard(), descriptor.generation());
         boolean noted = lives(descriptor.shard()).stream()
                 .anyMatch(file -> file.descriptor().generation().compareTo(descriptor.generation()) >= 0);
@@ -388,8 +432,9 @@ final class ShardLives {
     private void supersede(ShardFile file, Generation by) throws IOException {
         ShardDescriptor old = file.descriptor();
         Optional<Served> open = served.find(old.groupId());
-        if (toSetAside.containsKey(old.groupId())) {
-            setAside(old, toSetAside.get(old.groupId()));
+        Optional<String> reason = damage.reasonToKeep(old);
+        if (reason.isPresent()) {
+            setAside(old, reason.get());
         } else if (old.generation().equals(by)
                 || old.shard().equals(ShardId.METADATA)
                 || open.isPresent() && copies.isMergedInto(open.get().shard(), by)) {
@@ -399,6 +444,7 @@ final class ShardLives {
                     old,
                     "generation " + by + " of the shard began without this replica of generation " + old.generation());
         }
+        damage.endRepair(old.shard());
     }
 
     /** As {@link ShardHost#delete}. */
@@ -406,7 +452,7 @@ final class ShardLives {
         for (ShardFile file : lives(shard)) {
             if (file.descriptor().generation().compareTo(last) <= 0) {
                 remove(file);
-                toSetAside.remove(file.descriptor().groupId());
+                damage.endRepair(shard);
             }
         }
     }
@@ -417,14 +463,26 @@ final class ShardLives {
         if (file == null) {
             return;
         }
-        boolean opened = file.state() == ShardFile.State.OPEN || file.state() == ShardFile.State.CREATING;
-        if (opened && engine(shard).holds(shard.groupId())) {
-            toSetAside.put(shard.groupId(), reason);
-            served.close(file.descriptor());
-            copies.keep(file.descriptor(), engine(shard), reason);
+        if (file.isStored() && (damage.isClosed(shard) || engine(shard).holds(shard.groupId()))) {
+            damage.noteLeaving(shard, reason);
+            try {
+                served.close(file.descriptor());
+                String copy = copied.get(shard.groupId());
+                if (copy == null || !new SetAsideDirectory(config.dataDirectory()).holds(copy)) {
+                    copies.keep(file.descriptor(), engine(shard), reason);
+                }
+            } catch (IOException | RuntimeException e) {
+                damage.closeIfLeaving(shard);
+                throw e;
+            }
         }
-        toSetAside.remove(shard.groupId());
         remove(file);
+    }
+
+    /** Makes a damaged replica available to {@code quorate salvage}, and leaves its files in place. */
+    synchronized void copyDamaged(ShardDescriptor shard) throws IOException {
+        copies.keep(shard, engine(shard), damage.reasonToKeep(shard).orElseThrow())
+                .ifPresent(copy -> copied.put(shard.groupId(), copy.id()));
     }
 
     /** As {@link ShardHost#copyAside}. */
@@ -459,7 +517,7 @@ final class ShardLives {
     }
 
     /** What this peer promised in the group is remembered before anything is deleted. */
-    private void remove(ShardFile file) throws IOException {
+    synchronized void remove(ShardFile file) throws IOException {
         if (file.state() == ShardFile.State.REMOVED) {
             return;
         }
@@ -469,12 +527,17 @@ final class ShardLives {
         ConsensusEngine engine = engine(file.descriptor());
         ShardFile removing = file;
         if (file.state() != ShardFile.State.REMOVING) {
-            if (engine instanceof PortEngine port) {
+            if (damage.isClosed(file.descriptor())
+                    && !file.descriptor().consensus().isMultiMaster()) {
+                removing = file.remembering(PastVotes.LOST);
+            } else if (engine instanceof PortEngine port) {
                 removing = file.remembering(port.votes(group, file.memory()));
             }
             removing = removing.withState(ShardFile.State.REMOVING);
             note(removing);
         }
+        copied.remove(group);
+        damage.removed(file.descriptor());
         files.put(group, directory.delete(removing, engine));
         log.info("[{}/{}] removed", config.self(), file.descriptor().shard());
     }

@@ -82,6 +82,9 @@ public final class SlotSegments {
             return open(need, first);
         } catch (IOException e) {
             Directory files = directories.open(nameOf(need.since()));
+            if (LogRepair.dropDamagedCheckpoint(files)) {
+                return openRepaired(need);
+            }
             Optional<LogRepair> repair = LogRepair.plan(files);
             if (repair.isEmpty()) {
                 throw e;

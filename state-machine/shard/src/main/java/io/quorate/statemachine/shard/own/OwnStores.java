@@ -90,7 +90,7 @@ public record OwnStores(StateStoreFactory plain, StatefulApplication application
         try {
             return FileCheckpoint.verified(checkpoint);
         } catch (IOException | CorruptFormatException e) {
-            throw new StateStoreException(e.getMessage() + ". " + Rebuilding.steps(checkpoint), e);
+            throw new StateStoreException(e.getMessage() + ". " + Rebuilding.STEPS, e);
         }
     }
 

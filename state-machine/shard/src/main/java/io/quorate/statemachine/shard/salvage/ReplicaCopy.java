@@ -22,6 +22,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.io.LinkedTrees;
 import io.quorate.wal.log.Bytes;
@@ -45,7 +46,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Copies a closed replica to the {@link SetAsideDirectory}, and replays its log there. A damaged log ends the replay but not the
+ * Copies a closed replica to the {@link SetAsideDirectory}, and replays its log there. Damage ends the replay but not the
  * copy, which keeps the original files. Any other failure ends both. One thread uses an instance, once.
  */
 public final class ReplicaCopy {
@@ -61,6 +62,11 @@ public final class ReplicaCopy {
     private final StateStoreFactory stores;
     private final Application application;
     private long lastLsn;
+    private boolean damaged;
+
+    /** The newest checkpoint that is intact. */
+    private Optional<Path> checkpoint = Optional.empty();
+
     private String unread = "";
 
     /** An own state cannot roll back. The replay begins again without an entry that failed, or ends before a batch that cannot be finished. */
@@ -75,6 +81,13 @@ public final class ReplicaCopy {
         this.application = application;
     }
 
+    /** Declares the replica damaged. Its files are then kept even if nothing can be read from them. */
+    public ReplicaCopy damaged() {
+        damaged = true;
+        unread = "the replica is damaged, so writes may be missing";
+        return this;
+    }
+
     /** Makes the copy durable; empty if the replica never held a write, so that nothing is kept. */
     public Optional<SetAsideReplica> to(SetAsideDirectory target, PeerId self, String reason, List<String> contacts)
             throws IOException {
@@ -86,10 +99,7 @@ public final class ReplicaCopy {
             LinkedTrees.link(parts.slots(), original.resolve("slots"));
             LinkedTrees.link(parts.marks(), original.resolve("marks"));
             Files.createDirectory(staging.resolve(SetAsideDirectory.STATE));
-            do {
-                again = false;
-                replay(staging, parts.shard().isWitness(self));
-            } while (again);
+            replayWhatIsIntact(staging, parts.shard().isWitness(self));
             if (lastLsn == 0 && unread.isEmpty()) {
                 return Optional.empty();
             }
@@ -106,6 +116,40 @@ public final class ReplicaCopy {
         }
     }
 
+    private void replayWhatIsIntact(Path staging, boolean witness) throws IOException {
+        if (!witness) {
+            chooseCheckpoint();
+        }
+        try {
+            do {
+                again = false;
+                replay(staging, witness);
+            } while (again);
+        } catch (IOException | RuntimeException e) {
+            if (!damaged && !DiskErrors.isDamage(e)) {
+                throw e;
+            }
+            unread = String.valueOf(e.getMessage());
+            DurableFiles.deleteTree(staging.resolve("live"));
+        }
+    }
+
+    private void chooseCheckpoint() throws IOException {
+        List<StateCheckpoint> all = new CheckpointStorage(parts.checkpoints()).list();
+        for (int i = all.size() - 1; i >= 0 && checkpoint.isEmpty(); i--) {
+            try {
+                CheckpointStorage.verify(all.get(i).directory(), stores, bytes -> {});
+                checkpoint = Optional.of(all.get(i).directory());
+            } catch (IOException e) {
+                if (!DiskErrors.isDamage(e)) {
+                    throw e;
+                }
+                damaged = true;
+                unread = e.getMessage();
+            }
+        }
+    }
+
     private void replay(Path staging, boolean witness) throws IOException {
         Path state = staging.resolve(SetAsideDirectory.STATE);
         Path live = staging.resolve("live");
@@ -114,7 +158,7 @@ public final class ReplicaCopy {
             if (parts.log() instanceof ClosedGroup.Unordered log) {
                 replay(log, state, live);
             } else if (witness) {
-                listWitnessed((ClosedGroup.Ordered) parts.log(), new SalvageLines(out));
+                listUnapplied((ClosedGroup.Ordered) parts.log(), -1, new SalvageLines(out));
             } else {
                 replay((ClosedGroup.Ordered) parts.log(), state, live, new SalvageLines(out));
             }
@@ -123,7 +167,9 @@ public final class ReplicaCopy {
     }
 
     private void replay(ClosedGroup.Unordered log, Path state, Path live) throws IOException {
-        LinkedTrees.link(parts.checkpoints(), state);
+        if (checkpoint.isPresent()) {
+            LinkedTrees.link(checkpoint.get(), state.resolve(checkpoint.get().getFileName()));
+        }
         try (CheckpointedStore store = new CheckpointedStore(
                 stores,
                 live,
@@ -142,9 +188,8 @@ public final class ReplicaCopy {
 
     private void replay(ClosedGroup.Ordered log, Path state, Path live, SalvageLines lines) throws IOException {
         ShardDescriptor shard = parts.shard();
-        Optional<Path> newest =
-                new CheckpointStorage(parts.checkpoints()).newest().map(StateCheckpoint::directory);
-        try (StateStore store = OwnStores.of(stores, application, shard.shard()).open(live, newest)) {
+
+        try (StateStore store = OwnStores.of(stores, application, shard.shard()).open(live, checkpoint)) {
             ReplicaStateMachine machine = new ReplicaStateMachine(
                     store,
                     new RecordingApplication(
@@ -171,6 +216,9 @@ public final class ReplicaCopy {
                 return;
             }
             Position end = store.position();
+            if (damaged) {
+                listUnapplied(log, end.index(), lines);
+            }
             lastLsn = end.lsn().value();
             if (end.index() >= 0) {
                 store.checkpoint(state.resolve(CheckpointStorage.nameOf(end.term(), end.index())));
@@ -195,11 +243,11 @@ public final class ReplicaCopy {
         machine.commit();
     }
 
-    /** A witness has no state, so the LSNs and outcomes of its entries are unknown. */
-    private void listWitnessed(ClosedGroup.Ordered log, SalvageLines lines) {
+    /** The LSNs and outcomes of these entries are unknown: a witness has no state, and a damaged replica may have lost it. */
+    private void listUnapplied(ClosedGroup.Ordered log, long afterIndex, SalvageLines lines) {
         try {
-            log.replay(-1, (epoch, index, payload) -> {
-                for (LogRecord record : payload.isEmpty()
+            log.replay(afterIndex, (epoch, index, payload) -> {
+                for (LogRecord record : payload.isEmpty() || index <= afterIndex
                         ? List.<LogRecord>of()
                         : EntryBatch.decode(payload).records()) {
                     if (record.kind() == EntryKind.USER) {

@@ -17,6 +17,9 @@ import java.util.regex.Pattern;
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record SetAsideReplica(String id, String node, Source shard, long lastLsn, String reason, String unread) {
 
+    /** Begins the reason of a replica that was set aside because its files are damaged. */
+    public static final String DAMAGED = "it is damaged: ";
+
     private static final Pattern ID = Pattern.compile("[\\w.-]{1,200}-[0-9a-f]{8}");
 
     /** The shard that it was a replica of. */
@@ -37,6 +40,11 @@ public record SetAsideReplica(String id, String node, Source shard, long lastLsn
         Objects.requireNonNull(shard, "shard");
         Objects.requireNonNull(reason, "reason");
         Objects.requireNonNull(unread, "unread");
+    }
+
+    /** Returns true if it is a damaged replica of this generation of a shard. */
+    public boolean stemsFromDamageIn(ShardDescriptor descriptor) {
+        return reason.startsWith(DAMAGED) && shard.equals(Source.of(descriptor));
     }
 
     static boolean isId(String text) {

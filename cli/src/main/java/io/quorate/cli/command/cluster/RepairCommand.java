@@ -1,0 +1,95 @@
+package io.quorate.cli.command.cluster;
+
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.OnCluster;
+import io.quorate.failover.repair.ClusterRepair;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Refills damaged and missing replicas. */
+@Command(
+        name = "repair",
+        description = {
+            "Refills damaged and missing replicas, and wiped nodes, from the other replicas.",
+            "",
+            "Each replica leaves its shard and joins it as a new member, while the shard serves. The damaged files are kept until it is"
+                    + " whole, and those of a gossip replica until 'quorate salvage discard'. If the command or a node is killed, repeat it.",
+            "",
+            "Exits with 7 if something could not be checked or repaired."
+        },
+        footer = {"  quorate repair", "  quorate repair orders --node n2", "  quorate repair --scrub --dry-run"})
+public final class RepairCommand extends OnCluster implements Callable<Integer> {
+    @Parameters(paramLabel = "SHARD", arity = "0..1", description = "Its name. Default: all shards, and wiped nodes.")
+    private ShardId shard;
+
+    @Option(names = "--node", paramLabel = "NODE", description = "Repair only this node. Default: all nodes")
+    private NodeId node;
+
+    @Option(names = "--scrub", description = "First read all checkpoints and closed log segments, at full speed.")
+    private boolean scrub;
+
+    @Option(names = "--dry-run", description = "Only show what needs a repair.")
+    private boolean dryRun;
+
+    private record Repair(
+            ClusterRepair.Kind kind,
+            NodeId node,
+            Optional<ShardId> shard,
+            String reason,
+            boolean repaired,
+            String detail) {}
+
+    private record Json(boolean dryRun, boolean complete, List<Repair> repairs, List<String> problems) {}
+
+    @Override
+    public Integer call() {
+        return withAdmin(this::repair);
+    }
+
+    private int repair(ClusterAdmin admin) {
+        if (shard != null) {
+            admin.find(shard);
+        }
+        if (node != null
+                && admin.typed().nodes().stream()
+                        .noneMatch(known -> known.peer().node().equals(node))) {
+            throw new AdminException("UNKNOWN_NODE", "the cluster has no node " + node);
+        }
+        ClusterRepair repair = new ClusterRepair(admin, output()::progress);
+        List<String> problems = repair.check(this::isChosen, Optional.ofNullable(shard), scrub);
+        List<Repair> repairs = new ArrayList<>();
+        List<String> lines = new ArrayList<>(problems);
+        boolean complete = problems.isEmpty();
+        for (ClusterRepair.Task task : repair.plan(found -> isChosen(found.node())
+                && (shard == null || found.shard().orElse(shard).equals(shard)))) {
+            boolean excluded = shard != null && task.shard().isEmpty();
+            Optional<String> obstacle =
+                    excluded ? Optional.of("it was wiped; run 'quorate repair' without a shard") : task.obstacle();
+            ClusterRepair.Result result = dryRun || excluded
+                    ? new ClusterRepair.Result(
+                            task, false, obstacle.orElse("would be repaired, because " + task.reason()))
+                    : repair.run(task);
+            complete &= dryRun ? obstacle.isEmpty() : result.repaired();
+            repairs.add(new Repair(
+                    task.kind(), task.node(), task.shard(), task.reason(), result.repaired(), result.detail()));
+            lines.add(task.subject() + ": " + (dryRun || result.repaired() ? "" : "not repaired: ") + result.detail());
+        }
+        printResult(
+                new Json(dryRun, complete, repairs, problems),
+                lines.isEmpty() ? "nothing needs a repair" : String.join(System.lineSeparator(), lines));
+        return (complete ? ExitCode.OK : ExitCode.PARTLY).status();
+    }
+
+    private boolean isChosen(NodeId other) {
+        return node == null || node.equals(other);
+    }
+}

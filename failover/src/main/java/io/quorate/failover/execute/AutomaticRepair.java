@@ -1,0 +1,124 @@
+package io.quorate.failover.execute;
+
+import io.quorate.failover.detector.HealthCause;
+import io.quorate.failover.plan.ClusterInventory;
+import io.quorate.failover.plan.FailoverAction;
+import io.quorate.failover.plan.FailoverStatus;
+import io.quorate.failover.plan.PlannerInput;
+import io.quorate.failover.plan.ShardConfiguration;
+import io.quorate.failover.repair.ClusterRepair;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.retry.Backoff;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts repairs while failover is active. Each node starts those of its own replicas, and the metadata leader those of wiped nodes. A cluster
+ * without such a problem makes no call for this. Thread-safe.
+ */
+final class AutomaticRepair {
+    private static final Logger log = LoggerFactory.getLogger(AutomaticRepair.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+    private static final Backoff PAUSES = Backoff.inNanos(INTERVAL, Duration.ofMinutes(2));
+
+    private final ModuleContext node;
+    private Optional<Thread> worker = Optional.empty();
+    private boolean closed;
+    private volatile long dueNanos = System.nanoTime();
+    private volatile long pauseNanos;
+
+    AutomaticRepair(ModuleContext node) {
+        this.node = node;
+    }
+
+    /** @param led the planner's input, if this node leads the metadata */
+    synchronized void tick(Optional<PlannerInput> led) {
+        if (closed
+                || System.nanoTime() - dueNanos < 0
+                || worker.filter(Thread::isAlive).isPresent()) {
+            return;
+        }
+        dueNanos = System.nanoTime() + INTERVAL.toNanos();
+        boolean wiped = led.filter(AutomaticRepair::mayHaveWipedNode).isPresent();
+        if (wiped || !node.shards().damaged().reasons().isEmpty()) {
+            worker = Optional.of(DaemonThreads.unstarted("failover repair", () -> run(wiped)));
+            worker.get().start();
+        }
+    }
+
+    /** Once its refill has begun, a wiped node is registered, but shards still list its earlier incarnation. */
+    private static boolean mayHaveWipedNode(PlannerInput input) {
+        Set<PeerId> registered = input.cluster().nodes().stream()
+                .map(ClusterInventory.RegisteredNode::peer)
+                .collect(Collectors.toSet());
+        return input.policy().isActive()
+                && (input.health().nodes().stream()
+                                .anyMatch(seen -> seen.health().cause() == HealthCause.NOT_SERVING)
+                        || input.cluster().shards().stream()
+                                .flatMap(shard -> shard.recorded().stream())
+                                .anyMatch(peer -> !registered.contains(peer.id())));
+    }
+
+    private void run(boolean wiped) {
+        boolean failed = false;
+        try (ClusterAdmin admin = new ClusterAdmin(
+                        List.of(node.address()), node.settings().tls(), TIMEOUT, log::debug)
+                .bindTo(node.cluster())) {
+            ClusterCalls calls = NodeModules.calls(admin);
+            calls.sendAs(node.self());
+            calls.addContacts(node.shards().addresses().addresses());
+            if (!status(calls).policy().isActive()) {
+                return;
+            }
+            ClusterRepair repair = new ClusterRepair(admin, log::debug);
+            for (ClusterRepair.Task task : repair.plan(found -> found.kind() == ClusterRepair.Kind.WIPED
+                    ? wiped
+                    : found.kind() == ClusterRepair.Kind.DAMAGED
+                            && found.node().equals(node.self().node()))) {
+                if (allows(status(calls), task)) {
+                    ClusterRepair.Result result = repair.run(task);
+                    failed |= !result.repaired();
+                    log.warn("[{}] automatic repair of {}: {}", node.self().node(), task.subject(), result.detail());
+                }
+            }
+        } catch (AdminException e) {
+            failed = true;
+            log.info("[{}] no automatic repair is possible now: {}", node.self().node(), e.getMessage());
+        } finally {
+            pauseNanos = PAUSES.after(failed ? pauseNanos : 0);
+            dueNanos = System.nanoTime() + pauseNanos;
+        }
+    }
+
+    private static FailoverStatus status(ClusterCalls calls) {
+        return calls.onMetadata(FailoverModule.STATUS, FailoverJson.Query.of(0)).value();
+    }
+
+    /** A replacement that the planner has begun comes first. */
+    private static boolean allows(FailoverStatus status, ClusterRepair.Task task) {
+        return status.policy().isActive()
+                && !status.policy().maintenance().contains(task.node())
+                && status.plan().actions().stream()
+                        .filter(FailoverAction::addsMember)
+                        .noneMatch(action -> task.shard().isEmpty()
+                                ? action.peer().node().equals(task.node())
+                                : action.shard().map(ShardConfiguration::id).equals(task.shard()));
+    }
+
+    synchronized void close() {
+        closed = true;
+        worker.ifPresent(Thread::interrupt);
+    }
+}

@@ -1,0 +1,141 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.shard.apply.EntryMarks;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ConsensusEngine;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.io.DiskErrors;
+import io.quorate.wal.io.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Reads and checks a starting node's shards before any is opened. Damage closes only the replicas that it affects. Their files stay in place,
+ * so each start finds the damage again, and no record of it is needed for safety.
+ *
+ * @param files receives the shard files, by group
+ */
+record StoredShards(
+        HostSettings settings,
+        HostDirectory directory,
+        AdmittedGroups.Lookup engines,
+        DamageRecords damage,
+        Map<UUID, ShardFile> files) {
+    /** @throws IOException if something is foreign, of a newer version, or fails for another reason than damage */
+    void read() throws IOException {
+        damage.load();
+        for (ShardFile file : ShardFile.readAll(directory.shardFiles(), damage::unreadable)) {
+            directory.checkCluster(file);
+            files.put(file.descriptor().groupId(), file);
+        }
+        directory.storedGroups().stream()
+                .filter(group -> !files.containsKey(group))
+                .forEach(damage::orphan);
+        for (UUID group : List.copyOf(files.keySet())) {
+            ShardDescriptor shard = files.get(group).descriptor();
+            if (files.get(group).state() != ShardFile.State.REMOVED
+                    || hasSharedLog(shard)
+                            && Files.exists(directory.engine(shard.consensus().engine()))) {
+                startEngine(shard);
+            }
+        }
+        for (UUID group : List.copyOf(files.keySet())) {
+            ShardFile file = files.get(group);
+            if (file.isStored()) {
+                check(file);
+            } else {
+                damage.removed(file.descriptor());
+                if (file.state() == ShardFile.State.REMOVING) {
+                    files.put(group, directory.delete(HostDirectory.remembered(file), engines.of(file.descriptor())));
+                }
+            }
+        }
+    }
+
+    private static boolean hasSharedLog(ShardDescriptor shard) {
+        return !shard.consensus().equals(Consensus.RAFT) && !shard.consensus().isMultiMaster();
+    }
+
+    /** An engine whose shared log is damaged starts again without it. */
+    private void startEngine(ShardDescriptor shard) throws IOException {
+        try {
+            engines.of(shard);
+        } catch (IOException e) {
+            if (hasSharedLog(shard) && DiskErrors.isDamage(e)) {
+                String name = shard.consensus().engine();
+                loseTombstones(name);
+                for (ShardFile file : filesOf(name)) {
+                    if (file.isStored()) {
+                        // Without its log, a replica that is still being created would be bootstrapped a second time.
+                        if (file.state() == ShardFile.State.CREATING) {
+                            write(file.withState(ShardFile.State.OPEN));
+                        }
+                        damage.close(file.descriptor(), e.getMessage());
+                    }
+                }
+                DurableFiles.createDirectories(directory.damagedEngine(name));
+                DurableFiles.move(
+                        directory.engine(name),
+                        directory.damagedEngine(name).resolve(UUID.randomUUID().toString()));
+            } else if (files.get(shard.groupId()).state() != ShardFile.State.REMOVED) {
+                throw e;
+            }
+        }
+    }
+
+    private List<ShardFile> filesOf(String engine) {
+        return files.values().stream()
+                .filter(file -> file.descriptor().consensus().engine().equals(engine))
+                .toList();
+    }
+
+    /** A shared log also held the promises of the replicas that were removed earlier. */
+    private void loseTombstones(String engine) throws IOException {
+        for (ShardFile file : filesOf(engine)) {
+            if (!file.isStored() && file.state() != ShardFile.State.PRELOADING && !file.hasLostVotes()) {
+                write(file.remembering(PastVotes.LOST));
+            }
+        }
+    }
+
+    private void write(ShardFile file) throws IOException {
+        directory.write(file);
+        files.put(file.descriptor().groupId(), file);
+    }
+
+    private void check(ShardFile file) throws IOException {
+        ShardDescriptor shard = file.descriptor();
+        UUID group = shard.groupId();
+        ConsensusEngine engine = engines.of(shard);
+        damage.closeIfLeaving(shard);
+        if (damage.isClosed(shard)) {
+            return;
+        }
+        try {
+            directory.checkHeld(file, engine);
+            EntryMarks.open(directory.marks(group));
+            if (engine instanceof PortEngine port && engine.holds(group)) {
+                // Ratis opens all groups together and fails as a whole, so their damage must be found first.
+                port.inspect(group);
+                Optional<StateCheckpoint> newest = new CheckpointStorage(directory.checkpointsOf(shard)).newest();
+                if (newest.isPresent()) {
+                    CheckpointStorage.verify(newest.get().directory(), settings.storesOf(shard), bytes -> {});
+                }
+            }
+        } catch (IOException | RuntimeException e) {
+            if (!DiskErrors.isDamage(e)) {
+                throw e;
+            }
+            if (hasSharedLog(shard) && !engine.holds(group)) {
+                loseTombstones(shard.consensus().engine());
+            }
+            damage.close(shard, e.getMessage());
+        }
+    }
+}
