@@ -11,6 +11,7 @@ import io.quorate.failover.execute.FailoverModule;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
@@ -51,6 +52,7 @@ class AdminWireTest {
             RepairOps.class,
             LogOps.class,
             BackupOps.class,
+            HandOverOps.class,
             RecoveryProtocol.class,
             SalvageOperations.class,
             ProtectionLapses.class,

@@ -174,6 +174,8 @@ class CommandAnswersTest {
                 "standby arbiter set orders " + nodes.address(1),
                 "standby arbiter status orders",
                 "standby arbiter remove orders",
+                "standby switchover orders " + nodes.address(1) + " --yes",
+                "shards split events --yes",
                 "standby detach events --yes",
                 "standby promote copy --yes",
                 "standby demote copy --yes",

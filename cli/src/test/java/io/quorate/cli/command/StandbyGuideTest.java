@@ -137,11 +137,7 @@ class StandbyGuideTest {
             put(atA, "k2", "v2");
             awaitAll(make.get(2));
 
-            List<String> change = block(1, atA, atB);
-            run(change.get(0));
-            awaitAll(change.get(1));
-            run(change.get(2));
-            run(change.get(3));
+            block(1, atA, atB).forEach(CommandRun::run);
             assertThat(get(atB, "k1") + get(atB, "k2")).isEqualTo("v1v2");
             put(atB, "k3", "v3");
             awaitAll("standby list orders --server " + atB);

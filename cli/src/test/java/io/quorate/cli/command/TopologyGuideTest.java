@@ -34,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What docs/topology.md tells to type is typed here, while a program writes by the route. */
 @Tag("integration")
@@ -109,10 +111,13 @@ class TopologyGuideTest {
         nodes.close();
     }
 
-    @Test
-    void aShardIsSplitUnderLoadAndNothingIsLost() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aShardIsSplitUnderLoadAndNothingIsLost(boolean byHand) throws IOException {
         Files.writeString(directory.resolve("cluster.yaml"), blocks("yaml").get(0));
-        Files.writeString(directory.resolve("split.yaml"), blocks("yaml").get(1));
+        Files.writeString(
+                directory.resolve("split.yaml"),
+                "routes: {users: {ranges: [{to: m, shard: users-2}, {from: m, shard: users-3}]}}");
         List<String> first = blocks("sh").get(0).lines().toList();
         assertThat(done(first.get(0))).contains("datacentre east must not be lost: 2 of 3 voters are in it");
         assertThat(done(first.get(1)))
@@ -128,7 +133,14 @@ class TopologyGuideTest {
                 ClientConfig.of(nodes.servers(3).split(",")).withTimeout(PATIENCE))) {
             Router users = Router.open(client, "users");
             CompletableFuture<Integer> writing = CompletableFuture.supplyAsync(() -> write(users, end, written));
-            split(written);
+            if (byHand) {
+                splitByHand();
+            } else {
+                blocks("sh").get(1).lines().forEach(this::done);
+            }
+            int before = written.get();
+            await("writing goes on").atMost(PATIENCE).until(() -> written.get() > before + 100);
+
             end.set(true);
             int all = writing.join();
             assertThat(users.shardOf(Bytes.utf8("a"))).contains(new ShardId("users-2"));
@@ -177,23 +189,23 @@ class TopologyGuideTest {
         done("topology apply wanted.yaml --yes");
     }
 
-    private void split(AtomicInteger written) throws IOException {
+    private void splitByHand() throws IOException {
         refused("neither the cluster nor the file has", "topology apply split.yaml --yes");
-        List<String> copies = blocks("sh").get(1).lines().toList();
-        copies.subList(0, 4).forEach(this::done);
+        for (String half : List.of("users-2", "users-3")) {
+            done("standby create " + half);
+            done("standby attach users-1 $NODES --as " + half + " --name " + half);
+        }
         refused("it still takes writes", "topology apply split.yaml --yes");
-        awaitBoth(copies.get(4), "\\d{1,3}");
-        List<String> handOver = blocks("sh").get(2).lines().toList();
-        done(handOver.get(0));
-        awaitBoth(handOver.get(1), "0");
+        awaitBoth("standby list users-1", "\\d{1,3}");
+        done("standby demote users-1 --yes");
+        awaitBoth("standby list users-1", "0");
         refused("did not begin as a copy of it, or was not promoted", "topology apply split.yaml --yes");
-        handOver.subList(2, 4).forEach(this::done);
+        done("standby promote users-2 --yes");
+        done("standby promote users-3 --yes");
         assertNothingIsForGoodWhileAnotherRouteWouldBeStranded();
-        done(handOver.get(4));
+        done("topology apply split.yaml --yes");
         done("topology apply ended.yaml --yes");
         apply("routes: {z: none}");
-        int before = written.get();
-        await("writing goes on").atMost(PATIENCE).until(() -> written.get() > before + 100);
     }
 
     private void assertNothingIsForGoodWhileAnotherRouteWouldBeStranded() throws IOException {

@@ -72,6 +72,11 @@ final class GuardedTransaction implements StateTransaction, Timers {
     }
 
     @Override
+    public void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey) {
+        checked("schedule").timers().schedule(id, dueMillis, command, routingKey);
+    }
+
+    @Override
     public boolean cancel(Bytes id) {
         return checked("cancel").timers().cancel(id);
     }

@@ -13,6 +13,7 @@ import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.replica.StoreEntryApplier;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateSnapshot;
@@ -20,6 +21,8 @@ import io.quorate.statemachine.store.StateStore;
 import io.quorate.tests.kit.MemoryStateStores;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.route.KeyRanges;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.log.AppendOutcome;
@@ -41,6 +44,8 @@ import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriterId;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.FollowedLog;
+import io.quorate.wal.ship.Inheritance;
+import io.quorate.wal.ship.KeyShare;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.ship.ShippedState;
@@ -194,7 +199,7 @@ class TimersAndFencesTest {
         LogRecord replaced = replica.dueAt(256).get(0);
         replica.commit(KvCommand.put(KEY, KEY, TTL));
         replica.restart();
-        assertThat(replica.machine.timers()).isEqualTo(new StoredTimers.Summary(1, 256));
+        assertThat(replica.machine.timers()).isEqualTo(new StoredTimers.Summary(1, 256, 0));
         assertThat(replica.dueAt(255)).isEmpty();
         LogRecord fire = replica.dueAt(256).get(0);
         assertThat(replica.commit(fire)).isInstanceOf(Rejected.class);
@@ -281,7 +286,97 @@ class TimersAndFencesTest {
                 EntryKind.SHIPPED, new ShippedEntries(history, 0, primary.entries).encode(Compression.LZ4)));
         assertThat(standby.hasKey()).isFalse();
         assertThat(timerRows(standby.store)).isEqualTo(timerRows(primary.store));
-        assertThat(standby.machine.timers()).isEqualTo(new StoredTimers.Summary(1, 511));
+        assertThat(standby.machine.timers()).isEqualTo(new StoredTimers.Summary(1, 511, 0));
+    }
+
+    /** Returns the half of a split that has the keys from a boundary on, or those before it. */
+    private Replica half(Replica whole, String boundary, boolean upper) {
+        Replica half = new Replica(whole.application, VersionSupport.EMBEDDING, true);
+        try (StateSnapshot state = whole.store.snapshot()) {
+            StateCopy.cut(
+                    state,
+                    new ShippedState.Copy(
+                            7, LogHistory.of(GROUP), whole.store.position().lsn(), 1, 0),
+                    1024,
+                    part -> half.commit(LogRecord.sessionless(EntryKind.STATE, part.encode(Compression.NONE)))
+                            instanceof Committed);
+        }
+        half.commit(share(boundary, upper).promotion(GROUP));
+        half.restart();
+        return half;
+    }
+
+    private static Inheritance share(String boundary, boolean upper) {
+        KeyRanges division = new KeyRanges(List.of(
+                new KeyRanges.Range("", boundary, new ShardId("low")),
+                new KeyRanges.Range(boundary, "", new ShardId("high"))));
+        return new Inheritance(
+                List.of(), Optional.of(new KeyShare(division, division.shards().get(upper ? 1 : 0))));
+    }
+
+    /** Each command schedules a timer whose id is the command, and whose routing key is its last letter. */
+    private static final class Reminders implements Application {
+        @Override
+        public String name() {
+            return "reminders";
+        }
+
+        @Override
+        public ApplyResult apply(LogEntry entry, StateTransaction state) {
+            Bytes id = entry.payload();
+            if (entry.record().timer().isEmpty()) {
+                state.timers().schedule(id, 10, id, id.slice(id.length() - 1, 1));
+            }
+            return ApplyResult.OK;
+        }
+
+        @Override
+        public Bytes query(Bytes query, StateView view) {
+            return query;
+        }
+    }
+
+    private static List<String> fireAll(Replica replica) {
+        replica.entries.clear();
+        replica.now = 10;
+        replica.commit(replica.dueAt(10));
+        assertThat(replica.machine.timers().pending()).isZero();
+        return replica.entries.stream().map(entry -> entry.payload().utf8()).toList();
+    }
+
+    @Test
+    void afterTwoSplitsEachTimerFiresOnlyWhereItsKeyIs() {
+        Replica whole = new Replica(new Reminders(), VersionSupport.EMBEDDING, false);
+        List.of("a", "g", "m", "a-for-z", "z-for-a").forEach(id -> whole.commit(user(Bytes.utf8(id))));
+        Replica low = half(whole, "m", false);
+        Replica high = half(whole, "m", true);
+        high.commit(user(Bytes.utf8("later-b")));
+        high.commit(LogRecord.sessionless(
+                EntryKind.SESSION_TOUCH, high.dueAt(10).get(2).timer().orElseThrow()));
+
+        assertThat(fireAll(half(low, "f", false))).containsExactly("a", "z-for-a");
+        assertThat(fireAll(half(low, "f", true))).containsExactly("g");
+        assertThat(fireAll(high)).containsExactly("m", "a-for-z", "later-b");
+    }
+
+    @Test
+    void aStandbyOrAnArchiveReplaysTheDivisionOfTimers() {
+        Replica whole = new Replica(new Reminders(), VersionSupport.EMBEDDING, false);
+        whole.commit(user(Bytes.utf8("za")));
+        LogEntry promotion = new LogEntry(new Lsn(2), 1, 1, share("m", true).promotion(GROUP));
+        Replica standby = new Replica(new Reminders(), VersionSupport.EMBEDDING, true);
+        List<LogEntry> log = List.of(whole.entries.get(0), promotion);
+        standby.commit(LogRecord.sessionless(
+                EntryKind.SHIPPED, new ShippedEntries(LogHistory.of(GROUP), 0, log).encode(Compression.NONE)));
+        new StoreEntryApplier(whole.store, whole.application, SessionLimits.FEATURE_LEVEL_1).apply(List.of(promotion));
+
+        String share = "0004" + "00026d00" + "026d0001";
+        assertThat(hex(share("m", true).encode())).isEqualTo("010001" + share);
+        assertThat(timerRows(standby.store))
+                .isEqualTo(timerRows(whole.store))
+                .contains(
+                        "74696d657273312f697a61=000000000000000a00000000000000010000000161",
+                        "74696d657273312f73=0200000000000000020000000000000001" + share);
     }
 
     @Test

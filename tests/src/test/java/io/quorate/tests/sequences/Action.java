@@ -32,6 +32,8 @@ record Action(
                         ClusterActions.ALL,
                         RebalanceActions.ALL,
                         StandbyActions.ALL,
+                        HandOverActions.ALL,
+                        StateActions.ALL,
                         BackupActions.ALL)
                 .flatMap(List::stream)
                 .toList();

@@ -121,9 +121,11 @@ final class ClusterActions {
                                 .stream())); // Larger shards are likelier.
     }
 
-    private static Stream<String> creatable(World world) {
-        Stream<String> free = World.SHARD_NAMES.stream().filter(name -> world.sites()
-                .allMatch(site -> site.placement(name).isEmpty()));
+    static Stream<String> creatable(World world) {
+        Stream<String> free = World.SHARD_NAMES.stream()
+                .filter(name -> !world.splitNames.contains(name))
+                .filter(name ->
+                        world.sites().allMatch(site -> site.placement(name).isEmpty()));
         return Choices.when(world.main.serves(Site.META), Choices.pairs(free, name -> layouts(world)));
     }
 

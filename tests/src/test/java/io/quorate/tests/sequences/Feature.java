@@ -19,6 +19,8 @@ enum Feature {
     ADDRESSES(7),
     /** Rare, because it starts a JVM. */
     FREEZING(4),
+    SPLIT(20),
+    TIMERS(25),
     STANDBY(30),
     ARBITER(60),
     ARCHIVE(30);

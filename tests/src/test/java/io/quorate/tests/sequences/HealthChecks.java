@@ -72,7 +72,7 @@ final class HealthChecks {
                 && !StandbyActions.restoredKeys(world, shard).contains(marker)) {
             return Optional.of("a restore of its archive lacks a new write");
         }
-        return Optional.empty();
+        return StateActions.unexpired(shard);
     }
 
     private static boolean areEqual(List<Machine> copies, Shard shard, String marker) {

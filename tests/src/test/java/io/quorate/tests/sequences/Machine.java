@@ -192,7 +192,7 @@ final class Machine {
     void noteKeys() {
         if (isUp()) {
             holds.clear();
-            World.SHARD_NAMES.forEach(shard -> keys(shard).ifPresent(holds::addAll));
+            World.ALL_NAMES.forEach(shard -> keys(shard).ifPresent(holds::addAll));
             everHeld.addAll(holds);
         }
     }

@@ -49,6 +49,16 @@ class SequenceScenariosTest {
                 "init 3 3; create s paxos a1,a2,a3; create t gossip a1,a2,a3; damage a1 paxos-log FLIP; repair; damage a2 gossip-log FLIP; lose-files a2 shards");
     }
 
+    @Test
+    void aNodeSleepsThroughASplitWithTimers() {
+        check("split-timers", "init 3 3; create s raft a1,a2,a3; stop a3; ttl s; split s");
+    }
+
+    @Test
+    void anImportedStateIsSplitAndSwitchedOverWithItsArchive() {
+        check("split-own", "init 1 1; restore-files s paxos a1 own; archive s; split s; standby sa; switchover sa");
+    }
+
     private static void check(String name, String text) {
         List<OperatorStep> steps = OperatorStep.parseAll(text);
 

@@ -2,6 +2,8 @@ package io.quorate.tests.sequences;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** What the operator has set up for one shard name, and so may expect to work. */
 final class Shard {
@@ -21,6 +23,9 @@ final class Shard {
     boolean arbiterConfirmed;
 
     Optional<Path> archive = Optional.empty();
+
+    /** The keys that were put with a short time to live. */
+    final Set<String> expiring = new TreeSet<>();
 
     Shard(String name, Site primary) {
         this.name = name;

@@ -159,7 +159,7 @@ final class Site {
 
     /** Returns true if replicas without a leader are a majority by their own account, as lost nodes can be. */
     boolean mayElect() {
-        return World.SHARD_NAMES.stream()
+        return World.ALL_NAMES.stream()
                 .flatMap(shard -> up()
                         .flatMap(machine -> machine.replica(shard).stream())
                         .collect(Collectors.groupingBy(SeenReplica::generation))

@@ -19,7 +19,7 @@ final class StandbyActions {
                     5,
                     (world, shard) -> shard.attached && isWhole(world.secondary(shard)),
                     StandbyActions::recreateStandby),
-            onShard("switchover", Feature.STANDBY, 6, StandbyActions::isShipping, StandbyActions::switchOver),
+            onShard("switchover-by-hand", Feature.STANDBY, 3, StandbyActions::isShipping, StandbyActions::switchOver),
             onShard("promote", Feature.STANDBY, 5, StandbyActions::isPromotable, StandbyActions::promote),
             onShard(
                     "rejoin",
@@ -53,7 +53,7 @@ final class StandbyActions {
 
     private StandbyActions() {}
 
-    private static Action onShard(
+    static Action onShard(
             String name,
             Feature feature,
             int weight,
@@ -73,7 +73,7 @@ final class StandbyActions {
                 || site.serves(Site.META) && site.missing().findAny().isEmpty();
     }
 
-    private static boolean servesLog(Shard shard) {
+    static boolean servesLog(Shard shard) {
         return shard.primary.serves(shard.name)
                 && !shard.primary.placement(shard.name).orElseThrow().isGossip();
     }
@@ -82,7 +82,7 @@ final class StandbyActions {
         return servesLog(shard) && world.secondary(shard).serves(shard.name);
     }
 
-    private static boolean isShipping(World world, Shard shard) {
+    static boolean isShipping(World world, Shard shard) {
         return bothServe(world, shard) && isPromotable(world, shard);
     }
 
@@ -140,7 +140,7 @@ final class StandbyActions {
                 .orElse(-1L);
     }
 
-    private static Set<String> keys(Site site, String shard) {
+    static Set<String> keys(Site site, String shard) {
         return site.leader(shard).flatMap(leader -> leader.keys(shard)).orElse(Set.of());
     }
 
@@ -254,7 +254,7 @@ final class StandbyActions {
                 shard,
                 shard.archive.orElseThrow(),
                 world.main.working().limit(3).toList());
-        world.created(shard.name, shard.application);
+        world.created(shard.name, shard.application).expiring.addAll(shard.expiring);
     }
 
     /** Restores the archive into a temporary shard, and returns that shard's keys. */

@@ -20,6 +20,10 @@ import java.util.stream.Stream;
 /** All that one sequence acts on: a main site, a site for standbys, a site for the arbiter, and the writers. One thread owns it. */
 final class World implements AutoCloseable {
     static final List<String> SHARD_NAMES = List.of("s", "t");
+
+    /** Includes the halves of splits. */
+    static final List<String> ALL_NAMES = List.of("s", "t", "sa", "sb", "ta", "tb");
+
     static final Path REPORTS = Path.of("target", "sequences");
 
     final WriteLedger ledger = new WriteLedger();
@@ -29,6 +33,9 @@ final class World implements AutoCloseable {
     final Site arbiter;
     /** The machines that the current step has started; a thawed one is not among them. */
     final Set<Machine> justStarted = new HashSet<>();
+
+    /** The names that no shard may have again. */
+    final Set<String> splitNames = new HashSet<>();
 
     private final Path directory = Disk.scratch();
     private final Map<String, Shard> shards = new TreeMap<>();
@@ -89,10 +96,11 @@ final class World implements AutoCloseable {
         return shard.primary == main ? remote : main;
     }
 
-    void created(String name, String application) {
+    Shard created(String name, String application) {
         Shard shard = new Shard(name, main);
         shard.application = application;
         shards.put(name, shard);
+        return shard;
     }
 
     void removed(Shard shard) {

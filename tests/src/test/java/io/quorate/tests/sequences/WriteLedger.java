@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Every write of a sequence, and what has excused its loss. Each write has a key of its own. Thread-safe. */
 final class WriteLedger {
@@ -72,6 +73,20 @@ final class WriteLedger {
     /** A command has said that these writes are lost. They need not be readable, but their last copy must stay. */
     synchronized void announce(Predicate<Write> which) {
         sent.stream().filter(which).forEach(announced::add);
+    }
+
+    /** The writes with these keys belong to another shard from now on. */
+    synchronized void move(Predicate<String> keys, String shard) {
+        sent.replaceAll(write -> {
+            Write moved = keys.test(write.key()) ? new Write(write.key(), shard, write.site(), write.step()) : write;
+            Stream.of(acknowledged, released, announced, forbidden)
+                    .filter(set -> set.contains(write))
+                    .forEach(set -> {
+                        set.remove(write);
+                        set.add(moved);
+                    });
+            return moved;
+        });
     }
 
     synchronized boolean isAnnounced(Write write) {

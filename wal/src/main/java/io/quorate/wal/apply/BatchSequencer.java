@@ -14,6 +14,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog;
+import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.slot.Slots;
@@ -255,6 +256,7 @@ public final class BatchSequencer {
         }
         if (record.kind() == EntryKind.PROMOTE) {
             followed.promote(entry);
+            Inheritance.in(entry.payload()).slots().forEach(slot -> slots.inherit(slot, entry.lsn()));
             return ApplyResult.OK;
         }
         if (record.kind() == EntryKind.SLOT) {

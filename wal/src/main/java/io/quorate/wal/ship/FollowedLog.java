@@ -40,7 +40,7 @@ public final class FollowedLog {
     private static final int GUARDED_VERSION = 2;
     private static final int HEADER_BYTES = 32;
     private static final int ALL = -1;
-    private static final int PROMOTION_BYTES = 2 * Long.BYTES + 1;
+    static final int PROMOTION_BYTES = 2 * Long.BYTES + 1;
     private static final String DIVERGED =
             "the logs differ: the last entry of this standby is not the one that its primary has there,"
                     + " and it takes no more; remove it and create it anew. Either log has entries that the other lacks: to keep those of both, promote it,"
@@ -278,7 +278,7 @@ public final class FollowedLog {
      * @param payload id of the group that goes on
      */
     public Optional<AppendOutcome> answerToPromotion(Bytes payload) {
-        if (payload.length() != PROMOTION_BYTES) {
+        if (payload.length() < PROMOTION_BYTES) {
             return Optional.of(new Rejected(RejectReason.INVALID, "promotion without a group"));
         }
         int lives = history.life();

@@ -81,6 +81,11 @@ public final class Slots {
         return change(command, entry.lsn(), slot);
     }
 
+    /** Creates a slot as part of a promotion, unless the shard has one of that name. */
+    public void inherit(SlotCommand command, Lsn promotion) {
+        create(command, promotion, byName.get(command.slot()));
+    }
+
     private ApplyResult create(SlotCommand command, Lsn now, Slot existing) {
         if (existing != null) {
             boolean repeated = command.lsn().value() == 0

@@ -1,6 +1,7 @@
 package io.quorate.cli.command.cluster;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.quorate.cli.command.recovery.ShardsSplitCommand;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.ConflictOptions;
 import io.quorate.cli.command.support.Converters;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "shards",
         description = {
-            "Lists, creates, upgrades and removes shards, and skips entries that cannot be applied.",
+            "Lists, creates, upgrades, splits and removes shards, and skips entries that cannot be applied.",
             "",
             "A shard is a replicated log with an application, such as 'kv' (keys and values) or 'log' (entries under"
                     + " their LSN)."
@@ -43,6 +44,7 @@ import picocli.CommandLine.Parameters;
             ShardsCommand.ListShards.class,
             ShardsCommand.Create.class,
             ShardsUpgradeCommand.class,
+            ShardsSplitCommand.class,
             ShardsSkipCommand.class,
             ShardsRemoveCommand.class
         })

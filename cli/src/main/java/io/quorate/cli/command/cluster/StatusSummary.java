@@ -58,7 +58,9 @@ record StatusSummary(Census census, ClusterStatus status) {
         problems.add(some(silent, silent.size() == 1 ? " does not answer" : " do not answer"));
         problems.addAll(messages(Code.NODE_NOT_SERVING));
         problems.add(some(messages(Code.ACCESS_FILE_REJECTED), ""));
-        problems.add(some(messages(Code.STANDBY_STOPPED, Code.ARCHIVE_STOPPED, Code.ARBITER_PROBLEM), ""));
+        problems.add(some(
+                messages(Code.STANDBY_STOPPED, Code.ARCHIVE_STOPPED, Code.ARBITER_PROBLEM, Code.HANDOVER_UNFINISHED),
+                ""));
         SetAsideReplica.finding(census.setAside()).ifPresent(problems::add);
         problems.addAll(messages(Code.STALE_STATE));
         problems.add(

@@ -56,6 +56,7 @@ import picocli.CommandLine.Parameters;
             StandbyCommand.Attach.class,
             StandbyCommand.ListStandbys.class,
             StandbyCommand.Detach.class,
+            StandbySwitchoverCommand.class,
             StandbyCommand.Promote.class,
             StandbyCommand.Demote.class,
             StandbyRejoinCommand.class,
@@ -267,8 +268,7 @@ public final class StandbyCommand extends CommandGroup {
             description = {
                 "Makes a standby take the place of its primary; in the standby's cluster.",
                 "",
-                "Writes that the primary has acknowledged but not sent are lost. To lose none, first run 'quorate standby"
-                        + " demote' in the primary's cluster, and wait until the standby has caught up.",
+                "Writes that the primary has acknowledged but not sent are lost. To lose none, use 'quorate standby switchover'.",
                 "",
                 "A running primary becomes a standby when it learns of the promotion. Until then it accepts writes that"
                         + " the new primary never gets; 'quorate standby rejoin' saves them to a file.",

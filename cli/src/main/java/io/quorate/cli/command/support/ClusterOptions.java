@@ -169,14 +169,20 @@ public final class ClusterOptions {
 
     /** The same with another patience. */
     public <T> T admin(Consumer<String> progress, Duration patience, Function<ClusterAdmin, T> call) {
+        return adminOf(servers, progress, patience, call);
+    }
+
+    /** Runs an operator's call in the cluster of these nodes, with the same credentials. */
+    public <T> T adminOf(
+            List<String> nodes, Consumer<String> progress, Duration patience, Function<ClusterAdmin, T> call) {
         boolean brief = timeout == null && REACH.compareTo(patience) < 0;
         try (ClusterAdmin admin =
-                new ClusterAdmin(servers, tls(), token(), patience, brief ? REACH : patience, progress)) {
+                new ClusterAdmin(nodes, tls(), token(), patience, brief ? REACH : patience, progress)) {
             if (timeout == null) {
                 NodeModules.calls(admin).followProgress();
             }
-            boundCluster(servers).ifPresent(admin::bindTo);
-            bindings.put(List.copyOf(servers), admin::cluster);
+            boundCluster(nodes).ifPresent(admin::bindTo);
+            bindings.put(List.copyOf(nodes), admin::cluster);
             try {
                 return call.apply(admin);
             } catch (AdminException e) {

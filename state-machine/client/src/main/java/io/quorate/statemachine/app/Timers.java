@@ -22,6 +22,14 @@ public interface Timers {
      */
     void schedule(Bytes id, long dueMillis, Bytes command);
 
+    /**
+     * Schedules a timer that belongs to a key of a route. After a split, only the half that owns the key fires it. The other form of
+     * this method takes the id as that key.
+     *
+     * @throws IllegalArgumentException if the id, the command and the key exceed {@link #MAX_BYTES}
+     */
+    void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey);
+
     /** Cancels a timer, even if it is due already. Returns false if no timer with this id is pending. */
     boolean cancel(Bytes id);
 }

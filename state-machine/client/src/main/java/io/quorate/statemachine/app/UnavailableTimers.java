@@ -17,6 +17,11 @@ enum UnavailableTimers implements Timers {
     }
 
     @Override
+    public void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey) {
+        schedule(id, dueMillis, command);
+    }
+
+    @Override
     public boolean cancel(Bytes id) {
         return false;
     }

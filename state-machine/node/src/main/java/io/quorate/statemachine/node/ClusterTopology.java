@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
+import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -28,6 +29,7 @@ import io.quorate.topology.plan.Topology;
 import io.quorate.topology.plan.Topology.Shard;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.stripe.TierPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -270,6 +272,7 @@ public final class ClusterTopology {
         List<ShardRecord> there = calls.shards(calls.deadline());
         moves.forEach((loser, gainers) -> {
             if (there.stream().anyMatch(record -> record.descriptor().shard().equals(loser))) {
+                checkNoTimers(loser, gainers);
                 gainers.forEach(gainer -> handOver(loser, gainer, forGood));
             }
         });
@@ -287,13 +290,29 @@ public final class ClusterTopology {
         }
     }
 
+    private void checkNoTimers(ShardId loser, Set<ShardId> gainers) {
+        boolean mayFireTwice = gainers.size() > 1
+                && admin.typed()
+                        .leader(loser)
+                        .versions()
+                        .filter(versions -> versions.featureLevel() >= VersionSupport.EMBEDDING)
+                        .isPresent();
+        if (mayFireTwice
+                && calls.onLeader(HandOverOps.STATE, new LogOps.Of(loser)).timers() > 0) {
+            throw new AdminException(
+                    "HAS_TIMERS",
+                    "shard " + loser
+                            + " has pending timers, which each of its copies would fire: use 'quorate shards split'."
+                            + " If you began by hand, first remove the copies, and promote and detach the original");
+        }
+    }
+
     private void handOver(ShardId loser, ShardId gainer, boolean forGood) {
         if (!admin.typed().leader(loser).isStandby()) {
             throw new AdminException(
                     "STILL_WRITABLE",
                     "keys would go from shard " + loser + " to " + gainer
-                            + ", and it still takes writes: first make copies of it,"
-                            + " and then let it take no more ('quorate standby demote'), as docs/topology.md shows");
+                            + ", and it still takes writes: use 'quorate shards split'");
         }
         Optional<Bytes> successor = admin.typed().leader(gainer).history();
         Switchover left;

@@ -211,6 +211,9 @@ final class Archiver extends RetryingSender {
                 gathered.worthConfirming = SlotSource.worthConfirming(entries, gathered.worthConfirming);
                 next = gathered.last.get().lsn().next();
             }
+            if (!gathered.isEmpty() && isDemotedBefore(next)) {
+                break;
+            }
             if (gathered.worthConfirming == 0) { // confirmations alone are no reason to write
                 backlog.beginsAt(next);
                 begin = System.nanoTime();
@@ -221,6 +224,12 @@ final class Archiver extends RetryingSender {
             }
         }
         return closed ? Optional.of(new Gathered()) : Optional.of(gathered);
+    }
+
+    /** The log of a demoted shard is archived to its end at once, so that the successor continues without a gap. */
+    private boolean isDemotedBefore(Lsn next) {
+        return source.shard().shipping().standing().standby()
+                && next.compareTo(source.shard().status().applied()) > 0;
     }
 
     private void date(Archive archive, List<LogEntry> entries) {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.host;
 
 import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.LogEntry;
@@ -9,6 +10,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.segment.SealedSegment;
 import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
@@ -89,6 +91,16 @@ public interface ShardShipping {
      * @return {@code Rejected} if it is no standby, or lacks a part of the primary's state
      */
     CompletableFuture<AppendOutcome> promote(boolean besides, Duration timeout);
+
+    /** Promotes a standby in a switchover or a split. It needs feature level 9. */
+    default CompletableFuture<AppendOutcome> inherit(Inheritance inheritance, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot inherit");
+    }
+
+    /** Returns the pending timers, which a successor inherits. */
+    default StoredTimers.Summary timers() {
+        return StoredTimers.Summary.NONE;
+    }
 
     /**
      * Makes a standby of a primary, on its leader: it takes no more appends.

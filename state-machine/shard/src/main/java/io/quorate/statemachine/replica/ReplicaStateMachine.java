@@ -294,6 +294,7 @@ public final class ReplicaStateMachine {
     }
 
     private void placed(LogEntry entry) {
+        timers.placed(entry);
         Optional<SlotNeed> need = system.slots().need();
         if (need.isEmpty()) {
             journaled.clear();

@@ -119,6 +119,7 @@ public final class StoreEntryApplier implements EntryApplier {
         List<ApplyResult> results = new ArrayList<>(fresh.size());
         for (LogEntry entry : fresh) {
             results.add(sequencer.replay(entry, user -> applyUser(user, transaction)));
+            timers.placed(entry);
             gate.enter(entry);
         }
         StoredSessions.drain(sessions, batch);

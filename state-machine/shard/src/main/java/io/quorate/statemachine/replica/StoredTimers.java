@@ -19,6 +19,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.Inheritance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,8 @@ import java.util.Optional;
  * key                                      value, big-endian
  * "timers1"                                u64 pending timers, u64 last serial number
  * "timers1/d", u64 due time, u64 serial    u32 length, id, command
- * "timers1/i", id                          u64 due time, u64 serial
+ * "timers1/i", id                          u64 due time, u64 serial; then u32 length and routing key, unless that is the id
+ * "timers1/s"                              {@link TimerShares}, after a split
  * </pre>
  *
  * <p>The digit is the format's version. Serial numbers never repeat, so a late record cannot fire a timer that replaced its own. An instance
@@ -40,10 +42,11 @@ public final class StoredTimers implements Timers {
     private static final Bytes COUNTS = Bytes.utf8("timers1");
     private static final Bytes BY_TIME = Bytes.utf8("timers1/d");
     private static final Bytes BY_ID = Bytes.utf8("timers1/i");
+    private static final int TIMER_BYTES = 2 * Long.BYTES;
 
-    /** The number of pending timers, and the due time of the first. */
-    public record Summary(long pending, long nextDueMillis) {
-        public static final Summary NONE = new Summary(0, Long.MAX_VALUE);
+    /** The number of pending timers, the due time of the first, and the LSN at which a split last divided them. */
+    public record Summary(long pending, long nextDueMillis, long dividedAtLsn) {
+        public static final Summary NONE = new Summary(0, Long.MAX_VALUE, 0);
     }
 
     /** Ends a call of {@code apply} that needs a higher feature level. */
@@ -58,6 +61,7 @@ public final class StoredTimers implements Timers {
     private final StateStore store;
     private final AgreedVersions versions;
     private BatchTransaction rows;
+    private TimerShares shares = TimerShares.NONE;
     private long pending;
     private long serial;
     private boolean changed;
@@ -71,6 +75,7 @@ public final class StoredTimers implements Timers {
         this.store = store;
         this.versions = system.versions();
         if (!system.followed().isCopying()) {
+            shares = TimerShares.load(store.view(Keyspace.SYSTEM));
             store.view(Keyspace.SYSTEM).get(COUNTS).ifPresent(counts -> {
                 pending = counts.longAt(0);
                 serial = counts.longAt(Long.BYTES);
@@ -78,19 +83,30 @@ public final class StoredTimers implements Timers {
         }
     }
 
-    /** Returns the records that fire the first timers that are due, in order. */
+    /** Returns the records that fire the first timers that are due, in order, or drop those that another shard fires. */
     public static List<LogRecord> due(StateView system, long nowMillis, SliceLimits limits) {
         List<LogRecord> records = new ArrayList<>();
         long[] bytes = {0};
+        TimerShares shares = TimerShares.load(system);
         system.scan(BY_TIME, Optional.of(key(BY_TIME, pair(nowMillis + 1, 0))), (key, row) -> {
             Decoder in = new Decoder("timer", row);
-            in.bytes32();
-            records.add(LogRecord.sessionless(EntryKind.USER, in.rest())
-                    .firedBy(key.slice(BY_TIME.length(), 2 * Long.BYTES)));
+            Bytes id = in.bytes32();
+            Bytes timer = key.slice(BY_TIME.length(), TIMER_BYTES);
+            records.add(
+                    shares.isForeign(timer.longAt(Long.BYTES), () -> routingKey(system, id))
+                            ? LogRecord.sessionless(EntryKind.SESSION_TOUCH, timer)
+                            : LogRecord.sessionless(EntryKind.USER, in.rest()).firedBy(timer));
             bytes[0] += row.length();
             return records.size() < limits.maxEntries() && bytes[0] < limits.maxBytes();
         });
         return records;
+    }
+
+    private static Bytes routingKey(StateView system, Bytes id) {
+        return system.get(key(BY_ID, id))
+                .filter(row -> row.length() > TIMER_BYTES)
+                .map(row -> new Decoder("timer", row.slice(TIMER_BYTES, row.length() - TIMER_BYTES)).bytes32())
+                .orElse(id);
     }
 
     private static Bytes key(Bytes prefix, Bytes rest) {
@@ -127,7 +143,7 @@ public final class StoredTimers implements Timers {
     }
 
     Summary summary() {
-        return pending == 0 ? Summary.NONE : new Summary(pending, nextDueMillis);
+        return pending == 0 ? Summary.NONE : new Summary(pending, nextDueMillis, shares.lastLsn());
     }
 
     boolean isPending(Bytes timer) {
@@ -141,6 +157,25 @@ public final class StoredTimers implements Timers {
                     .timer()
                     .flatMap(timer -> rows.get(key(BY_TIME, timer)))
                     .ifPresent(row -> cancel(new Decoder("timer", row).bytes32()));
+        }
+    }
+
+    /** Follows the entries that divide the timers in a split, and those that drop a timer of the other half. */
+    void placed(LogEntry entry) {
+        if (pending == 0) {
+            return;
+        }
+        if (entry.kind() == EntryKind.PROMOTE) {
+            Inheritance.in(entry.payload()).timers().ifPresent(share -> {
+                shares = shares.with(new TimerShares.Split(entry.lsn().value(), serial, share));
+                rows.put(TimerShares.KEY, shares.encode());
+            });
+        } else if (entry.kind() == EntryKind.SESSION_TOUCH && entry.payload().length() == TIMER_BYTES) {
+            // A client can send this kind of record too, so the owner is checked again.
+            rows.get(key(BY_TIME, entry.payload()))
+                    .map(row -> new Decoder("timer", row).bytes32())
+                    .filter(id -> shares.isForeign(entry.payload().longAt(Long.BYTES), () -> routingKey(rows, id)))
+                    .ifPresent(this::cancel);
         }
     }
 
@@ -174,10 +209,16 @@ public final class StoredTimers implements Timers {
 
     @Override
     public void schedule(Bytes id, long dueMillis, Bytes command) {
+        schedule(id, dueMillis, command, id);
+    }
+
+    @Override
+    public void schedule(Bytes id, long dueMillis, Bytes command, Bytes routingKey) {
         if (!isAvailable()) {
             throw new LevelTooLowException();
         }
-        long bytes = (long) id.length() + command.length();
+        boolean keyed = !routingKey.equals(id);
+        long bytes = (long) id.length() + command.length() + (keyed ? routingKey.length() : 0);
         if (bytes > MAX_BYTES) {
             throw new IllegalArgumentException(
                     "a timer's id and command have " + bytes + " bytes, and the limit is " + MAX_BYTES);
@@ -185,7 +226,9 @@ public final class StoredTimers implements Timers {
         cancel(id);
         long due = Math.max(0, dueMillis);
         Bytes timer = pair(due, ++serial);
-        rows.put(key(BY_ID, id), timer);
+        rows.put(
+                key(BY_ID, id),
+                keyed ? new Encoder().raw(timer).bytes32(routingKey).toBytes() : timer);
         rows.put(
                 key(BY_TIME, timer),
                 new Encoder(Integer.BYTES + (int) bytes)
@@ -202,7 +245,7 @@ public final class StoredTimers implements Timers {
         Optional<Bytes> timer = pending == 0 ? Optional.empty() : rows.get(key(BY_ID, id));
         if (timer.isPresent()) {
             rows.delete(key(BY_ID, id));
-            rows.delete(key(BY_TIME, timer.get()));
+            rows.delete(key(BY_TIME, timer.get().slice(0, TIMER_BYTES)));
             firstWasRemoved |= timer.get().longAt(0) <= nextDueMillis;
             pending--;
             changed = true;

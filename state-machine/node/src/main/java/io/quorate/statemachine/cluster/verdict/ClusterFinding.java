@@ -47,6 +47,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         STANDBY_STOPPED(Severity.WARNING, "Run 'quorate standby list'."),
         ARCHIVE_STOPPED(Severity.WARNING, "Repair the archive's storage or slot, or start it again at the primary."),
         ARBITER_PROBLEM(Severity.WARNING, "Run 'quorate standby arbiter status'."),
+        HANDOVER_UNFINISHED(Severity.WARNING, "Repeat the command, or add --abort."),
         SHARD_CREATING(Severity.WARNING, "If it lasts, start its nodes or remove the shard."),
         SHARD_AT_RISK(Severity.WARNING, "Repair its other replicas before you stop another node."),
         NODE_SUSPECT(Severity.NOTICE, "If it lasts, check the node's disk and network."),

@@ -223,6 +223,7 @@ final class ClusterJudge {
                     switch (lapse.kind()) {
                         case "archive" -> Code.ARCHIVE_STOPPED;
                         case "arbiter" -> Code.ARBITER_PROBLEM;
+                        case "hand-over" -> Code.HANDOVER_UNFINISHED;
                         default -> Code.STANDBY_STOPPED;
                     };
             add(code, "", lapse.shard().value(), "shard " + lapse.shard() + ": " + lapse.text());

@@ -57,6 +57,17 @@ final class MetadataNotes<T extends Record> {
         return changes;
     }
 
+    /** Changes a note if it is the expected one, and returns the note that is stored afterwards. */
+    synchronized Optional<T> swap(String name, Optional<T> expected, Optional<T> next) {
+        MetadataShard metadata = metadata();
+        Optional<ObjectNode> stored = metadata.get(prefix + name);
+        if (!stored.map(this::decode).equals(expected)) {
+            return stored.map(this::decode);
+        }
+        metadata.replace(prefix + name, stored, next.map(AdminJson::write));
+        return next;
+    }
+
     /** Returns all notes on the metadata's leader, and none on other nodes. */
     List<T> all() {
         return led().map(this::allIn).orElse(List.of());

@@ -25,6 +25,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
@@ -200,6 +201,8 @@ public final class NodeOperations implements AdminHandler {
         onShard(LogOps.CHANGE_OBJECT, ObjectOperations::change);
         onShard(LogOps.PROMOTE, StandbyOperations::promote);
         onShard(LogOps.DEMOTE, StandbyOperations::demote);
+        onShard(HandOverOps.STATE, (shard, request, timeout) -> HandOverOperations.state(shard, timeout));
+        onShard(HandOverOps.INHERIT, HandOverOperations::inherit);
         serve(LogOps.FORK, request -> ForkOperations.answer(shard(request), shippers));
         SnapshotOperations snapshots = new SnapshotOperations();
         onShard(LogOps.BEGIN_SNAPSHOT, (shard, request, timeout) -> snapshots.begin(shard, timeout));

@@ -1,6 +1,8 @@
 package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.HandOverOps;
+import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
 import io.quorate.statemachine.host.HostedShard;
@@ -15,9 +17,11 @@ import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.Slot;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds the archives, standbys and arbiters that do not protect their shards, for the status. A former primary loses its slots when it
@@ -59,14 +63,22 @@ public final class ProtectionLapses {
 
     private final LocalNode node;
     private final MetadataNotes<EndedArchive> ended;
+    private final MetadataNotes<HandOverPlan> plans;
 
     public ProtectionLapses(LocalNode node) {
         this.node = node;
         this.ended = new MetadataNotes<>(node, "ended-archive/", EndedArchive.class);
+        this.plans = new MetadataNotes<>(node, "hand-over/", HandOverPlan.class);
     }
 
     public void addTo(NodeOperations operations) {
         operations.serve(NOTE, this::note);
+        operations.serve(
+                HandOverOps.PLAN,
+                request -> new HandOverOps.Stored(plans.get(request.shard().value())));
+        operations.serve(
+                HandOverOps.SWAP,
+                swap -> new HandOverOps.Stored(plans.swap(swap.shard().value(), swap.expected(), swap.next())));
         operations.status().lapses = this::find;
     }
 
@@ -76,7 +88,18 @@ public final class ProtectionLapses {
 
     private List<Lapse> find() {
         List<Lapse> found = new ArrayList<>();
-        ended.all().forEach(note -> found.add(new Lapse(new ShardId(note.shard()), "archive", note.describe())));
+        Set<String> continued =
+                new HashSet<>(); // A split shard keeps its slots, so each of its leaders notes the end again.
+        for (HandOverPlan plan : plans.all()) {
+            if (!plan.isDone()) {
+                found.add(new Lapse(plan.shard(), "hand-over", plan.describe()));
+            } else if (plan.archives().isPresent()) {
+                continued.add(plan.shard().value());
+            }
+        }
+        ended.all().stream()
+                .filter(note -> !continued.contains(note.shard()))
+                .forEach(note -> found.add(new Lapse(new ShardId(note.shard()), "archive", note.describe())));
         for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
             if (shard.ordering() == Ordering.TOTAL) {
                 List<Lapse> lapses = lapsesOf(shard);

@@ -5,6 +5,7 @@ import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.StateFacts;
@@ -33,6 +34,7 @@ import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.segment.SealedSegment;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShipAnswer;
@@ -304,13 +306,29 @@ public final class LogShipping implements ShardShipping {
     public CompletableFuture<AppendOutcome> promote(boolean besides, Duration timeout) {
         boolean takesOver = !besides && standing().standby();
         Bytes group = FollowedLog.promotion(shard.descriptor().groupId(), besides);
-        return appends.appendInternal(LogRecord.sessionless(EntryKind.PROMOTE, group), timeout)
-                .thenApply(outcome -> {
-                    if (takesOver && outcome instanceof Committed) {
-                        shard.metrics().promoted();
-                    }
-                    return outcome;
-                });
+        return counted(takesOver, appends.appendInternal(LogRecord.sessionless(EntryKind.PROMOTE, group), timeout));
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> inherit(Inheritance inheritance, Duration timeout) {
+        LogRecord promotion = inheritance.promotion(shard.descriptor().groupId());
+        return counted(
+                standing().standby(),
+                system.append(promotion, VersionSupport.EMBEDDING, "splits and switchovers", timeout));
+    }
+
+    @Override
+    public StoredTimers.Summary timers() {
+        return state.timers();
+    }
+
+    private CompletableFuture<AppendOutcome> counted(boolean takesOver, CompletableFuture<AppendOutcome> promotion) {
+        return promotion.thenApply(outcome -> {
+            if (takesOver && outcome instanceof Committed) {
+                shard.metrics().promoted();
+            }
+            return outcome;
+        });
     }
 
     @Override

@@ -1,0 +1,66 @@
+package io.quorate.statemachine.cluster.protocol;
+
+import io.quorate.topology.ShardId;
+import io.quorate.topology.route.Route;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The last split or switchover of a shard, as the metadata keeps it under {@code hand-over/SHARD}. It holds what a repeated command could
+ * no longer read from the shards.
+ *
+ * @param id distinguishes it from an earlier plan with the same content
+ * @param successors the two halves, or the standby
+ * @param division in a split, sends every key to one of the halves
+ * @param archives in a split, the location under which the halves are archived
+ * @param slots in a switchover, those that the standby creates; the first leads back to the old primary
+ */
+public record HandOverPlan(
+        ShardId shard,
+        UUID id,
+        Stage stage,
+        List<Successor> successors,
+        Optional<Route> division,
+        Optional<String> archives,
+        List<LogOps.SlotChange> slots,
+        Optional<Arbiter> arbiter) {
+    /** How far it has come. A compare-and-set from {@code PREPARING} decides between a switchover and its abort. */
+    public enum Stage {
+        PREPARING,
+        ABORTING,
+        COMMITTED,
+        DONE
+    }
+
+    /** A shard that takes over, and its cluster. */
+    public record Successor(ShardId shard, String cluster) {}
+
+    /** The settings of the old primary's arbiter. */
+    public record Arbiter(List<String> addresses, ShardId shard, String slot, long promoteAfterMillis) {}
+
+    public HandOverPlan {
+        successors = List.copyOf(successors);
+        slots = List.copyOf(slots);
+    }
+
+    public HandOverPlan at(Stage next) {
+        return new HandOverPlan(shard, id, next, successors, division, archives, slots, arbiter);
+    }
+
+    public boolean isSplit() {
+        return division.isPresent();
+    }
+
+    public boolean isDone() {
+        return stage == Stage.DONE;
+    }
+
+    /** Says what is unfinished, and what to do. */
+    public String describe() {
+        return "its " + (isSplit() ? "split" : "switchover")
+                + " has not finished, and it may take no writes: unless the command still runs," + " repeat 'quorate "
+                + (isSplit() ? "shards split " + shard : "standby switchover " + shard + " ADDRESS")
+                + "', or add --abort";
+    }
+}

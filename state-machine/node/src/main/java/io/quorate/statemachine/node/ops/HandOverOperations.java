@@ -1,0 +1,72 @@
+package io.quorate.statemachine.node.ops;
+
+import io.quorate.statemachine.cluster.protocol.AdminReplies;
+import io.quorate.statemachine.cluster.protocol.HandOverOps;
+import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.replica.StoredTimers;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.FollowedLog;
+import io.quorate.wal.ship.Inheritance;
+import io.quorate.wal.ship.ShardGuard;
+import io.quorate.wal.stripe.UserFiles;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+
+/** A shard leader's part in a split or a switchover. Blocking. */
+final class HandOverOperations {
+    private HandOverOperations() {}
+
+    static LogState state(HostedShard shard, Duration timeout) {
+        VersionOperations.checkLeads(shard);
+        try {
+            shard.shipping().fencing().catchUp(timeout).join();
+        } catch (CompletionException e) {
+            throw new AdminException(
+                    "NOT_LEADER",
+                    "no majority confirms the leader of shard "
+                            + shard.descriptor().shard(),
+                    e);
+        }
+        FollowedLog.Standing standing = shard.shipping().standing();
+        StoredTimers.Summary timers = shard.shipping().timers();
+        LogStatus status = shard.status();
+        Optional<String> obstacle = UserFiles.warning(UserFiles.of(shard.objects()))
+                .map(warning -> warning + ", and delete them ('quorate raid delete')")
+                .or(() -> standing.problem().map(why -> "has halted: " + why));
+        return new LogState(
+                status.applied().value(),
+                standing.history().encode(),
+                standing.standby(),
+                standing.fork().isPresent(),
+                standing.succeeded(),
+                standing.guard().restriction() != ShardGuard.Restriction.NONE,
+                status.versions().featureLevel(),
+                timers.pending(),
+                timers.dividedAtLsn(),
+                obstacle);
+    }
+
+    static AdminReplies.Logged inherit(HostedShard shard, HandOverOps.Inherit request, Duration timeout) {
+        Inheritance inheritance;
+        try {
+            inheritance = Inheritance.decode(request.inheritance());
+        } catch (CorruptFormatException e) {
+            throw new AdminException("INVALID", e.getMessage(), e);
+        }
+        LogState now = state(shard, timeout);
+        if (now.standby() && (now.lsn() != request.lsn() || !now.history().equals(request.history()))) {
+            throw new AdminException(
+                    "INCOMPLETE",
+                    "standby " + request.shard() + " ends with entry " + now.lsn()
+                            + ", which is not its primary's last entry " + request.lsn());
+        }
+        AppendOutcome outcome = shard.shipping().inherit(inheritance, timeout).join();
+        return new AdminReplies.Logged(new Lsn(VersionOperations.committed(outcome, "the standby was promoted")));
+    }
+}

@@ -1,0 +1,100 @@
+package io.quorate.tests.sequences;
+
+import io.quorate.tests.simulation.RuleViolation;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The commands that hand a shard's writes over. Neither may lose a write. */
+final class HandOverActions {
+    static final List<Action> ALL = List.of(
+            StandbyActions.onShard("split", Feature.SPLIT, 10, HandOverActions::isSplittable, HandOverActions::split),
+            StandbyActions.onShard(
+                    "switchover",
+                    Feature.STANDBY,
+                    6,
+                    (world, shard) -> StandbyActions.isShipping(world, shard) && shard.primary.serves(Site.META),
+                    HandOverActions::switchOver));
+
+    /** Divides the writers' keys about evenly. */
+    private static final String BOUNDARY = "k3";
+
+    private HandOverActions() {}
+
+    private static boolean isSplittable(World world, Shard shard) {
+        return World.SHARD_NAMES.contains(shard.name)
+                && shard.primary == world.main
+                && !world.remote.has(shard.name)
+                && world.main.serves(Site.META)
+                && StandbyActions.servesLog(shard);
+    }
+
+    /** Returns whether the command finished. The operator aborts one that fails, and repeats it if it is too late for that. */
+    private static boolean finish(World world, Site site, String command) {
+        Reply reply = world.run(site, "%s --yes", command);
+        if (reply.ok() || !reply.mayHaveChanged()) {
+            return reply.ok();
+        }
+        if (world.run(site, "%s --yes", command).ok()) {
+            return true;
+        }
+        boolean aborted = world.run(site, "%s --abort", command).ok();
+        RuleViolation.check(
+                aborted
+                        || Waiting.until(Waiting.LIMIT, () -> world.run(site, "%s --yes", command)
+                                .ok()),
+                Rule.THERE_IS_A_WAY_ON,
+                () -> "'" + command + "' can be neither finished nor aborted");
+        return !aborted;
+    }
+
+    private static void switchOver(World world, Shard shard) {
+        Site successor = world.secondary(shard);
+        world.ledger.unfence(shard.name);
+        boolean finished = finish(world, shard.primary, "standby switchover " + shard + " " + successor.seeds());
+        world.settle();
+        if (finished || successor.serves(shard.name) && !successor.isStandby(shard.name)) {
+            world.ledger.fence(shard.name, shard.primary);
+            shard.primary = successor;
+            shard.hasArbiter &= finished;
+            shard.arbiterConfirmed &= finished;
+        }
+    }
+
+    private static void split(World world, Shard shard) {
+        Path route = Disk.call(() -> Files.writeString(
+                world.newPath("route"), "routes: {to-%1$s: {ranges: [{shard: %1$s}]}}".formatted(shard)));
+        world.run(world.main, "topology apply %s --yes", route);
+        Optional<Path> archives = shard.archive.map(old -> world.newPath("archives"));
+        List<String> halves = List.of(shard + "a", shard + "b");
+        if (!finish(
+                world,
+                world.main,
+                "shards split " + shard + " --at " + BOUNDARY + " --into " + String.join(",", halves)
+                        + archives.map(root -> " --archive " + root).orElse(""))) {
+            return;
+        }
+        world.ledger.fence(shard.name, world.main);
+        world.writers.round();
+        world.writers.pause();
+        world.settle();
+        Set<String> held = StandbyActions.keys(world.main, shard.name);
+        for (String name : halves) {
+            Predicate<String> owns = key -> name.equals(halves.get(key.compareTo(BOUNDARY) < 0 ? 0 : 1));
+            RuleViolation.check(
+                    LossChecks.scan(world.main, name).containsAll(held),
+                    Rule.NO_SILENT_LOSS,
+                    () -> name + " lacks writes of " + shard);
+            Shard half = world.created(name, shard.application);
+            half.archive = archives.map(root -> root.resolve(name));
+            shard.expiring.stream().filter(owns).forEach(half.expiring::add);
+            world.ledger.move(owns.and(held::contains), name);
+        }
+        world.splitNames.add(shard.name);
+        ClusterActions.remove(world, shard);
+        world.removed(shard);
+    }
+}
