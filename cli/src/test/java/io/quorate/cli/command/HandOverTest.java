@@ -177,8 +177,8 @@ class HandOverTest {
                 expect(ExitCode.REFUSED, "is a standby", nodes.address(3), "kv put orders late 1");
                 checkExpiredOnlyIn(nodes, "orders-a", "a-brief", "z-brief");
                 checkExpiredOnlyIn(nodes, "orders-b", "z-brief", "a-brief");
-                assertThat(run(servers, "log tail orders-b --slot reader --lsn --encoding base64"))
-                        .isNotEmpty();
+                assertThat(run(servers, "log tail orders-b --slot reader --json"))
+                        .contains("\"lsn\"");
                 checkArchived(admin, servers, "orders-b", directory.resolve("orders-b"));
                 assertThat(admin.find(new ShardId("orders-a")).consensus().engine())
                         .isEqualTo("paxos");

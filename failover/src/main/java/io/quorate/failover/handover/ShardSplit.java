@@ -435,10 +435,11 @@ public final class ShardSplit {
         return "the split is undone, and shard " + source.id + " takes writes";
     }
 
-    /** Asks the replicas, because a half without a leader is one reason to abort. */
+    /** Asks the replicas, because a half without a leader is one reason to abort. A witness applies nothing, and does not count. */
     private void checkOnlyCopy(ShardLeader half, LogState original, List<ReplicaStatus> replicas) {
         for (ReplicaStatus replica : replicas) {
             if (replica.shard().equals(half.id)
+                    && replica.appliedLsn() > 0
                     && (!replica.isStandby()
                             || replica.history()
                                     .map(LogHistory::decode)

@@ -314,28 +314,6 @@ class TimersAndFencesTest {
                 List.of(), Optional.of(new KeyShare(division, division.shards().get(upper ? 1 : 0))));
     }
 
-    /** Each command schedules a timer whose id is the command, and whose routing key is its last letter. */
-    private static final class Reminders implements Application {
-        @Override
-        public String name() {
-            return "reminders";
-        }
-
-        @Override
-        public ApplyResult apply(LogEntry entry, StateTransaction state) {
-            Bytes id = entry.payload();
-            if (entry.record().timer().isEmpty()) {
-                state.timers().schedule(id, 10, id, id.slice(id.length() - 1, 1));
-            }
-            return ApplyResult.OK;
-        }
-
-        @Override
-        public Bytes query(Bytes query, StateView view) {
-            return query;
-        }
-    }
-
     private static List<String> fireAll(Replica replica) {
         replica.entries.clear();
         replica.now = 10;

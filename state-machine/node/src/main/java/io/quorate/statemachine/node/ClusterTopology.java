@@ -291,7 +291,7 @@ public final class ClusterTopology {
     }
 
     private void checkNoTimers(ShardId loser, Set<ShardId> gainers) {
-        boolean mayFireTwice = gainers.size() > 1
+        boolean mayFireTwice = (gainers.size() > 1 || routesTo(loser).size() > 1)
                 && admin.typed()
                         .leader(loser)
                         .versions()

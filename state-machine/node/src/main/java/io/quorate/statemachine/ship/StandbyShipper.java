@@ -336,6 +336,7 @@ final class StandbyShipper extends RetryingSender {
                 > source.shard().shipping().standing().history().life();
         if (greeted
                 && !promoted
+                && source.current().isPresent() // After a switchover, this shard may already follow the receiver.
                 && diverged.isEmpty()
                 && answer.refusal().equals(Optional.of(RejectReason.OTHER_HISTORY))) {
             diverged = Optional.of(answer);
