@@ -30,6 +30,11 @@ public record FirstState(Path directory) {
 
     /** In place of the one that is there. */
     void write(StateStore store, String fingerprint) throws IOException {
+        write(store, fingerprint, TERM);
+    }
+
+    /** Does the same with another term in the checkpoint's name. */
+    void write(StateStore store, String fingerprint, long term) throws IOException {
         delete();
         Path checkpoints = directory.resolve("sm");
         DurableFiles.createDirectories(checkpoints);
