@@ -17,6 +17,7 @@ import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +78,7 @@ public final class BackupRestore {
         verify(shards);
         if (shards.stream()
                 .anyMatch(shard -> !existing.containsKey(shard.saved().name()))) {
-            target.nodes().forEach(this::awaitAnswer); // Placement could choose any of them.
+            target.nodes().forEach(this::checkNode); // Placement could choose any of them.
         }
 
         if (withSettings) {
@@ -130,9 +131,11 @@ public final class BackupRestore {
         return new CommandFailure(ExitCode.REFUSED, Failures.text(cause) + "; nothing was changed", cause);
     }
 
-    private void awaitAnswer(NodeRecord node) {
+    /** An earlier build would load a gossip state, and then prefer it to its own later checkpoints. */
+    private void checkNode(NodeRecord node) {
+        NodeOps.Hello hello;
         try {
-            calls.eventually(
+            hello = calls.eventually(
                     calls.deadline(),
                     "node " + node.node(),
                     () -> calls.call(node.as(Role.VOTER), NodeOps.HELLO, AdminOperation.EMPTY));
@@ -141,6 +144,10 @@ public final class BackupRestore {
                     e.error(),
                     "a restore needs all nodes, so start or remove " + node.node() + ": " + e.getMessage(),
                     e);
+        }
+        if (hello.featureLevels().newest() < VersionSupport.EMBEDDING) {
+            throw new AdminException(
+                    "REFUSED", "node " + node.node() + " runs a build that cannot restore backups; upgrade it");
         }
     }
 

@@ -222,6 +222,7 @@ class GrowAndRestoreTest {
         cluster.run("crdt set gossip tags --drop red --add blue");
         cluster.start(3);
         cluster.run("peers add gossip " + cluster.address(3));
+        cluster.run("snapshot take gossip");
         cluster.start(1);
         cluster.digests(List.of("gossip"));
         assertThat(cluster.run("kv get gossip visits")).isEqualTo("7");

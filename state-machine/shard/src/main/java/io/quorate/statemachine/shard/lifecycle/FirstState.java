@@ -38,7 +38,7 @@ public record FirstState(Path directory) {
         delete();
         Path checkpoints = directory.resolve("sm");
         DurableFiles.createDirectories(checkpoints);
-        store.checkpoint(checkpoints.resolve(CheckpointStorage.nameOf(TERM, INDEX)));
+        store.checkpoint(checkpoints.resolve(CheckpointStorage.nameOf(term, INDEX)));
 
         DurableFiles.writeAtomically(mark(), ByteBuffer.wrap(fingerprint.getBytes(StandardCharsets.US_ASCII)));
     }

@@ -133,7 +133,8 @@ final class Preload {
         store.write(
                 new StateBatch(), new Position(at.lsn(), FirstState.TERM, FirstState.INDEX, at.clusterTimeMillis()));
         String fingerprint = fingerprint();
-        into.write(store, fingerprint);
+        // A gossip replica's later checkpoints all have term 0, and must count as newer than this one.
+        into.write(store, fingerprint, descriptor.consensus().isMultiMaster() ? 0 : FirstState.TERM);
         return fingerprint;
     }
 
