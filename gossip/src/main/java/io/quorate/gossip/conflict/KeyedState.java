@@ -272,4 +272,9 @@ public final class KeyedState {
             store.put(row, record.encode());
         }
     }
+
+    /** Returns the command from which a replicated write was prepared. */
+    public static MergeCommand commandOf(Bytes write) {
+        return Effect.decode(write).command();
+    }
 }

@@ -63,6 +63,7 @@ final class ClientWrites {
 
     private final Origin self;
     private final GossipReplica core;
+    private final SpaceLimits space;
 
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
@@ -74,7 +75,8 @@ final class ClientWrites {
     private boolean begun;
     private OptionalLong firstWriteNanos = OptionalLong.empty();
 
-    ClientWrites(Origin self, GossipReplica core) {
+    ClientWrites(Origin self, GossipReplica core, SpaceLimits space) {
+        this.space = space;
         this.self = self;
         this.core = core;
         this.written = ApplyResult.of(new MergeResult.Written(self).encode());
@@ -164,7 +166,7 @@ final class ClientWrites {
         }
         try {
             core.replicas().required(request.concern());
-            return Optional.empty();
+            return space.objectionTo(request.commands()).map(why -> new Rejected(RejectReason.DISK_FULL, why));
         } catch (IllegalArgumentException e) {
             return Optional.of(new Rejected(RejectReason.INVALID, e.getMessage()));
         }

@@ -47,6 +47,7 @@ final class ReplicaLoop {
     private final EventLoop loop;
     private final ClientWrites writes;
     private final LogWorker disk;
+    private final SpaceLimits space;
     private final ReplicaLinks links;
     private final PushBuffer pushes;
     private final Handover handover;
@@ -80,11 +81,12 @@ final class ReplicaLoop {
                 new GossipReplica(self, file.replicas(), replicaLog.state(), checkpoint, ReplicationSettings.DEFAULT);
         core.checkpointed(checkpoint);
         this.clock = new ClockGuard(keys.state());
-        core.admitOnly(batch -> parts.store().diskFull().isEmpty() && clock.admits(batch));
+        this.space = new SpaceLimits(parts.store(), core, replicaLog, checkpoint);
+        core.admitOnly(batch -> space.admits(batch) && clock.admits(batch));
         this.durableVersion =
                 replicaLog.state().replicas().map(ReplicaSet::version).orElse(-1L);
         this.loop = new EventLoop(parts.threads().loops());
-        this.writes = new ClientWrites(self, core);
+        this.writes = new ClientWrites(self, core, space);
         this.disk = new LogWorker(replicaLog, core, parts.threads(), this::post);
         this.links = new ReplicaLinks(parts, file, name);
         this.pushes = new PushBuffer(links::send, this::settleAfter, System.nanoTime());
@@ -198,7 +200,8 @@ final class ReplicaLoop {
                 handover.check(TimeUnit.NANOSECONDS.toMillis(now), durableVersion);
                 writes.expire(keys.applied().get(core.writer()), now);
                 collecting = collecting && keys.collect(core.stable());
-                if (refusal().isEmpty()) {
+                space.tick();
+                if (refusal().isEmpty() && parts.store().diskFull().isEmpty()) {
                     writes.repair(keys);
                 }
                 disk.tick(now);
@@ -207,7 +210,10 @@ final class ReplicaLoop {
     }
 
     void checkpointed(VersionVector covered) {
-        post(() -> core.checkpointed(covered));
+        post(() -> {
+            core.checkpointed(covered);
+            space.checkpointed(covered);
+        });
     }
 
     private CompletableFuture<Void> await(
@@ -335,9 +341,7 @@ final class ReplicaLoop {
                 .or(handover::refusal)
                 .or(() -> disk.stall(System.nanoTime()))
                 .map(why -> new Rejected(RejectReason.UNAVAILABLE, name + ": " + why))
-                .or(() -> disk.diskFull()
-                        .or(parts.store()::diskFull)
-                        .map(why -> new Rejected(RejectReason.DISK_FULL, why)));
+                .or(() -> disk.diskFull().or(space::crowded).map(why -> new Rejected(RejectReason.DISK_FULL, why)));
     }
 
     private void perform() {
@@ -417,6 +421,7 @@ final class ReplicaLoop {
                 .or(() -> disk.stall(System.nanoTime()))
                 .or(handover::refusal)
                 .or(clock::problem)
+                .or(space::crowded)
                 .or(() -> core.unmergeable()
                         .map(peer -> "this replica and " + peer
                                 + " each have writes that only a checkpoint holds; if that lasts, stop one of the nodes,"

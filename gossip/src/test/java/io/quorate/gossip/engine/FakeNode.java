@@ -17,6 +17,7 @@ final class FakeNode implements ReplicaStore, ReplicaStore.View, PeerTransport {
 
     volatile Optional<String> diskFull = Optional.empty();
     volatile int largestWriteBytes;
+    volatile boolean crowded;
 
     private final MemoryKeyStore rows = new MemoryKeyStore();
 
@@ -101,5 +102,10 @@ final class FakeNode implements ReplicaStore, ReplicaStore.View, PeerTransport {
     @Override
     public CompletableFuture<Bytes> call(String address, Bytes request, Duration timeout) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean isCrowdedBy(long retainedBytes) {
+        return crowded;
     }
 }

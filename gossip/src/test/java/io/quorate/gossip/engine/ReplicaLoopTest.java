@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -275,6 +276,19 @@ class ReplicaLoopTest {
         node.diskFull = Optional.empty();
         assertTakesAWrite();
         assertThat(loop.published().applied()).isEqualTo(FIRST_OF_A);
+    }
+
+    @Test
+    void aLogThatCrowdsTheDiskStopsWritesUntilThePeerThatLacksItIsRemoved() {
+        node.crowded = true;
+        assertTakesAWrite();
+        report(B, FIRST_OF_A);
+        loop.checkpointed(FIRST_OF_A);
+        Awaitility.await().until(() -> loop.published().progress().problem().isPresent());
+        assertRejected(put(), RejectReason.DISK_FULL, "of log for c");
+
+        loop.configure(WITHOUT_C).join();
+        Awaitility.await().until(() -> put().join() instanceof Committed);
     }
 
     @Test

@@ -162,6 +162,20 @@ class FullDiskTest {
         }
     }
 
+    @Test
+    void aReplicaIsDeletedFromADiskWithoutAFreeByte() throws IOException {
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory, List.of(Ledger::new), config -> config.withDiskReserve(RESERVE))) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            awaitCommit(cluster, shard);
+            fill("n1", 0);
+
+            cluster.host("n1").remove(shard);
+
+            assertThat(directory.resolve("n1/raft/" + shard.groupId())).doesNotExist();
+        }
+    }
+
     private void awaitProblem(InProcessCluster cluster, ShardDescriptor shard, String node) {
         Awaitility.await(node + " meets the full disk").atMost(PATIENCE).until(() -> {
             cluster.leaderNow(shard).ifPresent(leader -> append(cluster.shard(leader, shard), SHORT));

@@ -59,6 +59,11 @@ public interface ConsensusGroup {
         return progress().receivedBytes();
     }
 
+    /** Returns the size of the log on disk. Only an engine with witnesses needs to measure it. */
+    default long logBytes() {
+        return 0;
+    }
+
     /** Returns what is wrong with this replica's log, in words for an operator. */
     default Optional<String> problem() {
         return Optional.empty();

@@ -72,6 +72,16 @@ public interface ReplicaStore extends Closeable {
     /** Returns why the node's disk takes no more entries, if it is nearly full. */
     Optional<String> diskFull();
 
+    /** Returns true if deletions may still be logged while the disk is nearly full. */
+    default boolean takesDeletions() {
+        return false;
+    }
+
+    /** Returns true if a log of this size, which is retained for another replica, must not grow any further. */
+    default boolean isCrowdedBy(long retainedBytes) {
+        return false;
+    }
+
     /** The replica has stopped. The node reports it, and opens the group again if the cause was a full disk. Does not block. */
     void failed(Throwable cause);
 }

@@ -61,6 +61,7 @@ record StatusSummary(Census census, ClusterStatus status) {
         problems.add(some(
                 messages(Code.STANDBY_STOPPED, Code.ARCHIVE_STOPPED, Code.ARBITER_PROBLEM, Code.HANDOVER_UNFINISHED),
                 ""));
+        problems.add(some(messages(Code.LOG_RETAINED), ""));
         SetAsideReplica.finding(census.setAside()).ifPresent(problems::add);
         problems.addAll(messages(Code.STALE_STATE));
         problems.add(

@@ -53,6 +53,14 @@ public interface Application {
     }
 
     /**
+     * Whether a command can only make the state smaller. A leader takes such commands while its disk is below the reserve. Any thread may
+     * call this, with any bytes; an exception counts as false.
+     */
+    default boolean freesSpace(Bytes command) {
+        return false;
+    }
+
+    /**
      * Answers a query; called by many threads at once.
      *
      * @param view the state at one LSN: entries that are applied meanwhile are not seen

@@ -55,6 +55,14 @@ public final class KvApplication implements Application {
         return result.value().isEmpty();
     }
 
+    @Override
+    public boolean freesSpace(Bytes command) {
+        KvCommand decoded = KvCommandCodec.decode(command, true);
+        return decoded instanceof Transaction transaction
+                ? transaction.writes().stream().allMatch(KvCommand.Delete.class::isInstance)
+                : decoded instanceof KvCommand.Delete;
+    }
+
     private static KvResult apply(Transaction command, LogEntry entry, StateTransaction transaction) {
         List<KvCondition> conditions = command.conditions();
         for (int i = 0; i < conditions.size(); i++) {

@@ -47,6 +47,11 @@ public final class LogApplication implements Application {
         throw new AssertionError("unhandled: " + command);
     }
 
+    @Override
+    public boolean freesSpace(Bytes command) {
+        return LogCommand.decode(command) instanceof TruncateBelow;
+    }
+
     private static LogTruncation truncate(Lsn below, StateTransaction transaction) {
         List<Bytes> keys = new ArrayList<>();
         boolean[] more = {false};

@@ -38,6 +38,9 @@ public interface StateStore extends AutoCloseable {
     /** Bytes that the state takes on disk, roughly. */
     long diskBytes();
 
+    /** Releases the space of deleted data, if that takes writing no more than the budget. A node with a full disk calls it before a checkpoint. */
+    default void reclaim(long budgetBytes) {}
+
     @Override
     void close();
 }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.wire.AdminCall;
 import io.quorate.statemachine.wire.AdminReply;
 import io.quorate.statemachine.wire.WireMessage;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import java.security.Principal;
 import java.util.Objects;
@@ -59,7 +60,7 @@ public final class AdminService implements BindableService {
 
     private static AdminReply failed(String operation, Throwable failure) {
         Throwable cause = Completions.cause(failure);
-        String message = String.valueOf(cause.getMessage());
+        String message = cause.getMessage() + (DiskErrors.isDiskFull(cause) ? " (DISK_FULL)" : "");
         if (cause instanceof AdminException named) {
             return new AdminReply.Failed(named.error(), message);
         }

@@ -32,6 +32,7 @@ import io.quorate.wal.engine.Proposal;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.recovery.LogSalvage;
+import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +41,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -296,6 +298,20 @@ final class RatisGroup implements ConsensusGroup {
     public LogSalvage salvage() throws IOException {
         return new RaftLogMerge(
                 RaftLogMerge.extentOf(view.log(), context.state().checkpoints().newest()), this::read);
+    }
+
+    @Override
+    public long logBytes() {
+        return view
+                .open()
+                .map(division -> division.getRaftStorage()
+                        .getStorageDir()
+                        .getCurrentDir()
+                        .listFiles())
+                .stream()
+                .flatMap(Stream::of)
+                .mapToLong(File::length)
+                .sum();
     }
 
     /** A witness first asks the voters how far its checkpoint may go. */

@@ -198,6 +198,19 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
         }
     }
 
+    @Override
+    public void reclaim(long budgetBytes) {
+        guard.enter();
+        try {
+            checkNotFailed();
+            database.reclaim(budgetBytes);
+        } catch (RocksDBException e) {
+            throw StoreErrors.failed("compacting", directory, e);
+        } finally {
+            guard.exit();
+        }
+    }
+
     /** Waits for reads, writes and checkpoints under way; scans end with an exception. A second call does nothing. */
     @Override
     public void close() {

@@ -17,6 +17,7 @@ import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -129,6 +130,21 @@ final class StoreDatabase implements AutoCloseable {
     /** Bytes of tables on disk, roughly. */
     long diskBytes() throws RocksDBException {
         return db.getLongProperty(TABLE_BYTES);
+    }
+
+    /** Compacts all tables if that frees a quarter of them. Checkpoints link the old tables, so all live data must fit into the budget. */
+    void reclaim(long budgetBytes) throws RocksDBException {
+        long left = Math.min(budgetBytes, diskBytes() / 4 * 3);
+        try (ReadOptions once = new ReadOptions().setFillCache(false);
+                RocksIterator rows = db.newIterator(once)) {
+            for (rows.seekToFirst(); rows.isValid() && left > 0; rows.next()) {
+                left -= rows.key().length + rows.value().length;
+            }
+            rows.status();
+        }
+        if (left > 0) {
+            db.compactRange();
+        }
     }
 
     /** True if memtables are being flushed, or wait for a thread to do it. */

@@ -133,8 +133,8 @@ public final class NodeChunks {
             if (!inPlace && free - more < reserveBytes) {
                 throw new ChunkException(
                         Problem.DISK,
-                        "no room for chunks of " + more + " bytes: " + free + " are free, of which " + reserveBytes
-                                + " are kept for logs");
+                        "no room for chunks of " + more + " bytes (DISK_FULL): " + free + " are free, of which "
+                                + reserveBytes + " are kept for logs");
             }
         } catch (ChunkException e) {
             throw e;

@@ -3,6 +3,7 @@ package io.quorate.statemachine.cluster.admin;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
@@ -52,10 +53,10 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
         return new Voter(peer, applied, trouble);
     }
 
-    /** Who has a problem does not count: whether it still logs is not known, and it may not come back by itself. */
+    /** Who has a problem does not count: whether it still logs is not known, and it may not come back by itself. Below its disk reserve, it logs. */
     private static Optional<String> trouble(ReplicaStatus replica, long behind) {
         Optional<String> problem = replica.problem();
-        if (problem.isPresent() && !ReplicaHealth.isWarning(problem.get())) {
+        if (problem.isPresent() && !ReplicaHealth.isWarning(problem.get()) && !DiskGuard.isMessage(problem.get())) {
             return Optional.of("has a problem (" + problem.get() + ")");
         }
         if (behind > LogStatus.MAX_LAG_ENTRIES) {

@@ -93,6 +93,7 @@ public final class ClusterOperations {
                 shard, known.map(record -> record.descriptor().generation()), metadata.generation());
         ShardDescriptor descriptor = DescriptorJson.parse(() -> new ShardDescriptor(
                 cluster, shard, generation, application, applyVersion, standby, members(shard, request), consensus));
+        metadata.checkRoomFor(descriptor.peers());
         ShardRecord empty = new ShardRecord(descriptor, ShardRecord.State.CREATING, Set.of());
         ShardRecord record = request.preloaded() ? empty.on(ShardRecord.AWAITED) : empty;
         if (!request.dryRun()) {

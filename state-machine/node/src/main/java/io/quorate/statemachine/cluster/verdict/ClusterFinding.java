@@ -15,7 +15,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         CRITICAL,
         /** The cluster is degraded. */
         WARNING,
-        /** The health monitor's opinion, which lags behind events and does not affect the exit code of {@code status}. */
+        /** The health monitor's opinion, which lags behind events, or a reader's problem. It does not affect the exit code of {@code status}. */
         NOTICE;
 
         @Override
@@ -44,12 +44,14 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         REPLICA_UNOPENED(Severity.WARNING, "Remove the cause on that node."),
         REPLICA_PROBLEM(Severity.WARNING, "Read the node's log, and check its disk and network."),
         REPLICA_BEHIND(Severity.WARNING, "Let it catch up before you stop another node."),
+        LOG_RETAINED(Severity.WARNING, "Bring back or remove the reader or voter that the message names."),
         STANDBY_STOPPED(Severity.WARNING, "Run 'quorate standby list'."),
         ARCHIVE_STOPPED(Severity.WARNING, "Repair the archive's storage or slot, or start it again at the primary."),
         ARBITER_PROBLEM(Severity.WARNING, "Run 'quorate standby arbiter status'."),
         HANDOVER_UNFINISHED(Severity.WARNING, "Repeat the command, or add --abort."),
         SHARD_CREATING(Severity.WARNING, "If it lasts, start its nodes or remove the shard."),
         SHARD_AT_RISK(Severity.WARNING, "Repair its other replicas before you stop another node."),
+        SLOT_INVALIDATED(Severity.NOTICE, "Drop the slot, and start its reader from a copy of the state."),
         NODE_SUSPECT(Severity.NOTICE, "If it lasts, check the node's disk and network."),
         REPLICA_SUSPECT(Severity.NOTICE, "If it lasts, read the node's log.");
 

@@ -222,6 +222,8 @@ final class ClusterJudge {
             Code code =
                     switch (lapse.kind()) {
                         case "archive" -> Code.ARCHIVE_STOPPED;
+                        case "log" -> Code.LOG_RETAINED;
+                        case "slot" -> Code.SLOT_INVALIDATED;
                         case "arbiter" -> Code.ARBITER_PROBLEM;
                         case "hand-over" -> Code.HANDOVER_UNFINISHED;
                         default -> Code.STANDBY_STOPPED;

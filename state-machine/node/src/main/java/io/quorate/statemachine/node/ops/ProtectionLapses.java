@@ -103,12 +103,31 @@ public final class ProtectionLapses {
         for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
             if (shard.ordering() == Ordering.TOTAL) {
                 List<Lapse> lapses = lapsesOf(shard);
+                lapses.addAll(retentionOf(shard));
                 if (!lapses.isEmpty() && shard.status().leads()) {
                     found.addAll(lapses);
                 }
             }
         }
         return found;
+    }
+
+    private List<Lapse> retentionOf(HostedShard shard) {
+        ShardId id = shard.descriptor().shard();
+        List<Lapse> lapses = new ArrayList<>();
+        node.host()
+                .flatMap(
+                        host -> host.space().retentionProblem(shard.descriptor().groupId()))
+                .ifPresent(why -> lapses.add(new Lapse(id, "log", why)));
+        shard.slots().stream()
+                .map(SlotStatus::slot)
+                .filter(slot -> slot.target().isEmpty() && !slot.holdsBack())
+                .forEach(slot -> lapses.add(new Lapse(
+                        id,
+                        "slot",
+                        "slot '" + slot.name() + "' is invalidated, so its reader has lost the entries after "
+                                + slot.confirmed() + " (run 'quorate slots drop')")));
+        return lapses;
     }
 
     private static List<Lapse> lapsesOf(HostedShard shard) {

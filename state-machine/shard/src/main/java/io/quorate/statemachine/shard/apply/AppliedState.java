@@ -22,6 +22,7 @@ import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.LogVersions;
@@ -112,6 +113,11 @@ public final class AppliedState {
     /** Whether it applies nothing, and only notes how far the log is committed. */
     public boolean isWitness() {
         return stores instanceof WitnessStore.Factory;
+    }
+
+    /** As {@link Application#freesSpace}. */
+    public boolean freesSpace(Bytes command) {
+        return application.freesSpace(command);
     }
 
     public boolean keepsOwnState() {

@@ -54,6 +54,16 @@ public final class CheckpointSchedule {
         return true;
     }
 
+    /** As {@link #isDue}, for a disk that is short of space: true if none has begun in the last ten seconds. */
+    public synchronized boolean beginsEarly(long nowNanos) {
+        if (running || nowNanos - lastNanos < RETRY.toNanos()) {
+            return false;
+        }
+        running = true;
+        lastNanos = nowNanos;
+        return true;
+    }
+
     /** After a burst or a replay, a checkpoint disturbs few writers, and spares a restart from applying all of it again. */
     private boolean hasBurstEnded(long pendingBytes, long nowNanos) {
         if (nowNanos - windowStartNanos < WINDOW.toNanos()) {

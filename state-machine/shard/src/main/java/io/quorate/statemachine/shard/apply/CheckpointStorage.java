@@ -53,6 +53,7 @@ public final class CheckpointStorage {
     private final Map<Long, Sending> sendings = new ConcurrentHashMap<>();
 
     private volatile Optional<StateCheckpoint> latest = Optional.empty();
+    private volatile boolean shortOfSpace;
 
     /** For a group that is being opened: the directory becomes known at {@link #locate}. */
     public CheckpointStorage() {}
@@ -207,10 +208,28 @@ public final class CheckpointStorage {
         return directory.resolve(nameOf(checkpoint.epoch(), checkpoint.index()));
     }
 
+    /** While the disk is short of space, one checkpoint stays, and less log before it. */
+    public void setShortOfSpace(boolean now) {
+        shortOfSpace = now;
+    }
+
+    boolean isShortOfSpace() {
+        return shortOfSpace;
+    }
+
+    /** Only the checkpoint that was last loaded is known to have a durable name. */
+    private int kept(List<StateCheckpoint> all) {
+        return shortOfSpace
+                        && latest.filter(loaded -> all.indexOf(loaded) == all.size() - 1)
+                                .isPresent()
+                ? 1
+                : KEPT;
+    }
+
     /** Deletes all but the newest two and those that are being sent. */
     public void deleteOld() throws IOException {
         List<StateCheckpoint> all = list();
-        for (StateCheckpoint old : all.subList(0, Math.max(0, all.size() - KEPT))) {
+        for (StateCheckpoint old : all.subList(0, Math.max(0, all.size() - kept(all)))) {
             Sending sending = sendings.get(old.index());
             if (sending == null || !sending.isWithin(LEASE_NANOS)) {
                 DurableFiles.deleteTree(old.directory());

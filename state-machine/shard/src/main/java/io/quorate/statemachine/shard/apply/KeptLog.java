@@ -100,7 +100,12 @@ public final class KeptLog {
      * @param sent checkpoints that other members are receiving, or have received a moment ago
      */
     long purgeable(long checkpoint, long slowest, Collection<Sent> sent) {
-        long forAnybody = Math.min(slowest, behind(1));
+        return purgeable(checkpoint, slowest, sent, false);
+    }
+
+    /** On a disk that is short of space, log stays only for a member that lacks it, and no more than otherwise stays for any reader. */
+    long purgeable(long checkpoint, long slowest, Collection<Sent> sent, boolean shortOfSpace) {
+        long forAnybody = shortOfSpace ? Math.max(slowest, behind(1)) : Math.min(slowest, behind(1));
         long upTo = Math.min(checkpoint, Math.max(forAnybody, behind(FOR_SLOWER_MEMBER)));
         purgeable = Math.max(purgeable, Math.min(upTo, held(sent)));
         return purgeable;

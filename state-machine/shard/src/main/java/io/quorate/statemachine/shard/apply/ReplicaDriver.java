@@ -218,7 +218,8 @@ public final class ReplicaDriver implements GroupListener {
         CheckpointStorage checkpoints = state.checkpoints();
         return checkpoints
                 .latest()
-                .map(newest -> kept.purgeable(newest.index(), slowest, checkpoints.sent()))
+                .map(newest ->
+                        kept.purgeable(newest.index(), slowest, checkpoints.sent(), checkpoints.isShortOfSpace()))
                 .orElse(-1L);
     }
 

@@ -190,4 +190,16 @@ public final class StateReader {
     public static ReadUnavailableException unavailable(String why) {
         return new ReadUnavailableException(RejectReason.UNAVAILABLE, why);
     }
+
+    /** As {@link StateStore#reclaim}; does nothing while the store is closed. */
+    public void reclaim(long budgetBytes) {
+        dropOutdatedSnapshot();
+        if (use.tryEnter()) {
+            try {
+                Optional.ofNullable(store.get()).ifPresent(open -> open.reclaim(budgetBytes));
+            } finally {
+                use.exit();
+            }
+        }
+    }
 }

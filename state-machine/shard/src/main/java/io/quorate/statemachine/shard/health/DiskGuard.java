@@ -10,6 +10,11 @@ import java.nio.file.Path;
  * its log for good). Hysteresis: full below the reserve, free again above twice the reserve. Thread-safe.
  */
 public final class DiskGuard {
+
+    /** A log may always retain this much, which is more than its open segment. */
+    public static final long MIN_RETAINED_BYTES = 64 << 20;
+
+    private static final long LAST_BYTES = 16 << 20;
     private final Path directory;
     private final long reserveBytes;
     /** Where the directory lies; found at the first look. */
@@ -50,8 +55,29 @@ public final class DiskGuard {
         return usableBytes - 2 * reserveBytes;
     }
 
+    /** Returns true if deletions may use the reserve. Its last part is left to the metadata and to checkpoints. */
+    public boolean takesDeletions() {
+        return usableBytes >= Math.min(reserveBytes / 4, LAST_BYTES);
+    }
+
+    /** Returns how much one step that frees space may write first. */
+    public long workingBytes() {
+        return usableBytes / 2;
+    }
+
+    /** Returns true if a retained log of this size has taken three quarters of the room that it could have. */
+    public boolean isCrowdedBy(long retainedBytes) {
+        return retainedBytes > MIN_RETAINED_BYTES && retainedBytes / 3 > spareBytes();
+    }
+
+    /** Recognizes the {@link #message} of any release. */
+    public static boolean isMessage(String problem) {
+        return problem.startsWith("the disk of ") && problem.contains(" less than the reserve of ");
+    }
+
     public String message() {
         return "the disk of " + directory + " has " + (usableBytes >> 20) + " MiB left, less than the reserve of "
-                + (reserveBytes >> 20) + " MiB; free some, appends go on by themselves";
+                + (reserveBytes >> 20) + " MiB" + (usableBytes < reserveBytes ? "" : " and as much again")
+                + " (DISK_FULL); free some, appends go on by themselves";
     }
 }

@@ -147,6 +147,13 @@ final class HostDirectory {
         file.write(shardFiles);
     }
 
+    /** On a disk with no room for a shard's file, deletes the running state of its closed replica, which a start would rebuild. */
+    void makeRoomToRemove(UUID group) throws IOException {
+        if (Files.getFileStore(root).getUsableSpace() < 1 << 20) {
+            DurableFiles.deleteTree(live(group));
+        }
+    }
+
     /** Deletes all of a shard but its file, which says so last: a crash in between is resumed. */
     ShardFile delete(ShardFile file, ConsensusEngine engine) throws IOException {
         UUID group = file.descriptor().groupId();

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -11,6 +12,8 @@ import io.quorate.wal.log.Lsn;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +27,9 @@ public final class HostSpace {
     private final HostDirectory directory;
     private final DiskGuard disk;
     private final ServedReplicas served;
+
+    /** Only the thread that calls {@link #release} uses it. */
+    private CompletableFuture<Lsn> early = CompletableFuture.completedFuture(Lsn.ZERO);
 
     HostSpace(PeerId self, HostDirectory directory, DiskGuard disk, ServedReplicas served) {
         this.self = self;
@@ -49,6 +55,33 @@ public final class HostSpace {
             sizes.put(replica.descriptor().shard().value(), new CheckpointStorage(checkpoints).newestBytes());
         }
         return sizes;
+    }
+
+    /** Returns why a shard that this node leads takes no writes because of the log that it retains. */
+    public Optional<String> retentionProblem(UUID group) {
+        return served.find(group).flatMap(hosted -> hosted.shard().retention().problem());
+    }
+
+    /** Starts an early checkpoint where space is short, one at a time and only if it fits. The size of an own state is unknown. */
+    void release() {
+        for (ServedReplicas.Served hosted : served.all()) {
+            AppliedState state = hosted.driver().state();
+            long pending = state.bytesSinceCheckpoint();
+            if (pending > 0 && !state.keepsOwnState() && hosted.shard().isShortOfSpace()) {
+                release(hosted.shard(), hosted.checkpoints(), state.isWitness() ? 0 : pending);
+            }
+        }
+        for (MultiMasterReplica replica : served.multiMaster()) {
+            if (replica.bytesSinceCheckpoint() > 0 && disk.isFull()) {
+                release(replica, replica.schedule(), replica.bytesSinceCheckpoint());
+            }
+        }
+    }
+
+    private void release(HostedShard replica, CheckpointSchedule schedule, long neededBytes) {
+        if (early.isDone() && neededBytes < disk.workingBytes() && schedule.beginsEarly(System.nanoTime())) {
+            early = checkpoint(replica, schedule);
+        }
     }
 
     CompletableFuture<Lsn> checkpoint(HostedShard replica, CheckpointSchedule schedule) {

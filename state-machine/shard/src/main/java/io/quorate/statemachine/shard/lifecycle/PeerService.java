@@ -41,6 +41,10 @@ record PeerService(
         if (call.operation() == PeerMessage.Operation.VERSIONS) {
             return CompletableFuture.completedFuture(PeerCalls.encode(shard.support()));
         }
+        if (call.operation() == PeerMessage.Operation.EXCESS) {
+            return CompletableFuture.supplyAsync(
+                    () -> new long[] {shard.retention().excessBytes(), 0, 0}, executors.workers());
+        }
         return CompletableFuture.completedFuture(raft.answer(call));
     }
 

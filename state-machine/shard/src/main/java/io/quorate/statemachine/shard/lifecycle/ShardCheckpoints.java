@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,8 +21,10 @@ final class ShardCheckpoints {
 
     private final ShardContext shard;
     private final ReplicaDriver machine;
+    private final BooleanSupplier shortOfSpace;
 
-    ShardCheckpoints(ShardContext shard, ReplicaDriver machine) {
+    ShardCheckpoints(ShardContext shard, ReplicaDriver machine, BooleanSupplier shortOfSpace) {
+        this.shortOfSpace = shortOfSpace;
         this.shard = shard;
         this.machine = machine;
     }
@@ -38,6 +41,10 @@ final class ShardCheckpoints {
         try {
             long began = System.nanoTime();
             long before = shard.state().checkpointIndex();
+            shard.state().checkpoints().setShortOfSpace(shortOfSpace.getAsBoolean());
+            if (shard.node().disk().isFull() && shard.state().bytesSinceCheckpoint() > 0) {
+                shard.state().reader().reclaim(shard.node().disk().workingBytes());
+            }
             Position position = machine.checkpoint();
             if (shard.state().isWitness()
                     && position.index() <= before

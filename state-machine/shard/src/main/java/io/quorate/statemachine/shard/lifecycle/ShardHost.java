@@ -158,6 +158,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         comparisons.tick();
         damaged.tick();
         lives.served().watchProgress();
+        space.release();
     }
 
     /** Returns the mutable list of a shard's listeners, which outlives its replicas. */

@@ -534,6 +534,7 @@ final class ShardLives {
                 removing = file.remembering(port.votes(group, file.memory()));
             }
             removing = removing.withState(ShardFile.State.REMOVING);
+            directory.makeRoomToRemove(group);
             note(removing);
         }
         copied.remove(group);

@@ -25,6 +25,7 @@ import io.quorate.statemachine.shard.read.PrimaryWatch;
 import io.quorate.statemachine.shard.read.ShardReads;
 import io.quorate.statemachine.shard.standby.LogShipping;
 import io.quorate.statemachine.shard.standby.ReplicaFencing;
+import io.quorate.statemachine.shard.write.RetentionLimit;
 import io.quorate.statemachine.shard.write.ShardAppends;
 import io.quorate.statemachine.shard.write.SystemAppends;
 import io.quorate.statemachine.shard.write.TimerFiring;
@@ -71,6 +72,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     private final ReplicaHealth health;
     private final ShardMetrics metrics;
     private final ShardAppends appends;
+    private final RetentionLimit retention;
     private final ShardReads reads;
     private final ShardCheckpoints checkpoints;
     private final VersionAgreement agreement;
@@ -92,10 +94,11 @@ final class ShardReplica implements HostedShard, GroupEvents {
         this.metrics = new ShardMetrics(descriptor.shard());
         metrics.gauge("sessions", () -> state.facts().openSessions());
         this.context = new ShardContext(descriptor, group, state, health, metrics, shared);
-        this.appends = new ShardAppends(context);
+        this.retention = new RetentionLimit(context, this::retainedBytes);
+        this.appends = new ShardAppends(context, retention);
         PrimaryWatch primary = new PrimaryWatch(System::nanoTime, new SecureRandom());
         this.reads = new ShardReads(context, primary, appends.lease());
-        this.checkpoints = new ShardCheckpoints(context, driver);
+        this.checkpoints = new ShardCheckpoints(context, driver, this::isShortOfSpace);
         this.committed = committed;
         this.system = new SystemAppends(state, appends);
         ColdEntries cold = new ColdEntries(
@@ -139,6 +142,24 @@ final class ShardReplica implements HostedShard, GroupEvents {
                         && gate.refusal().isEmpty()
                 ? Optional.of(standing.history().tokenOf(epoch))
                 : Optional.empty();
+    }
+
+    RetentionLimit retention() {
+        return retention;
+    }
+
+    private long retainedBytes() {
+        return state.isWitness()
+                ? group.logBytes()
+                : state.facts()
+                        .slotNeed()
+                        .map(need -> committed.segments().bytesFrom(need.first()))
+                        .orElse(0L);
+    }
+
+    /** Returns true if a checkpoint should come early, and keep as little as it can. */
+    boolean isShortOfSpace() {
+        return shared.disk().isFull() || state.isWitness() && retention.excessBytes() > 0;
     }
 
     ConsensusGroup group() {
@@ -298,6 +319,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         standstill.look(nowNanos);
         if (context.leads()) {
             slots.invalidateGreedy();
+            retention.problem().ifPresent(refusing -> retention.checkSoon());
         }
     }
 

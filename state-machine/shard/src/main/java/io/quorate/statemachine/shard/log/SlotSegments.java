@@ -252,7 +252,7 @@ public final class SlotSegments {
     }
 
     /** Bytes from an entry on. */
-    long bytesFrom(Lsn from) {
+    public long bytesFrom(Lsn from) {
         return open.map(span -> span.entries().bytesFrom(from)).orElse(0L);
     }
 

@@ -208,9 +208,16 @@ public final class CheckpointedStore implements ReplicaStore {
                 if (open().position().index() >= 0) {
                     DurableFiles.createDirectories(checkpoints.directory());
                     Path staging = checkpoints.prepareStaging();
+                    checkpoints.setShortOfSpace(disk.isFull());
+                    if (disk.isFull()) {
+                        open().reclaim(disk.workingBytes());
+                    }
                     open().checkpoint(staging);
                     checkpoints.publish(staging, numbered(nextNumber()));
                     bytesSinceCheckpoint.addAndGet(-covered);
+                    if (disk.isFull()) {
+                        checkpoints.reload();
+                    }
                     checkpoints.deleteOld();
                 }
             } finally {
@@ -276,5 +283,15 @@ public final class CheckpointedStore implements ReplicaStore {
         if (!use.close(CLOSE_TIMEOUT, this::free)) {
             throw new IOException("a query or a checkpoint still uses the state in " + live + "; try again");
         }
+    }
+
+    @Override
+    public boolean takesDeletions() {
+        return disk.takesDeletions();
+    }
+
+    @Override
+    public boolean isCrowdedBy(long retainedBytes) {
+        return disk.isCrowdedBy(retainedBytes);
     }
 }

@@ -109,6 +109,10 @@ public final class MultiMasterReplica implements HostedShard {
         }
     }
 
+    public long bytesSinceCheckpoint() {
+        return store.bytesSinceCheckpoint();
+    }
+
     private Lsn applied() {
         return new Lsn(group.progress().applied());
     }

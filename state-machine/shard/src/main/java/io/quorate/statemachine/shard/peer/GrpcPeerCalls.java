@@ -153,6 +153,11 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
                         : CompletableFuture.failedFuture(failure));
     }
 
+    @Override
+    public CompletableFuture<Long> excessBytes(Peer peer, UUID group) {
+        return call(peer, PeerMessage.Operation.EXCESS, group, -1).thenApply(answer -> answer[0]);
+    }
+
     /** Builds before the operation answered it as any other failure, with its text. */
     private static boolean isUnknown(Throwable failure) {
         Status status = Status.fromThrowable(failure);

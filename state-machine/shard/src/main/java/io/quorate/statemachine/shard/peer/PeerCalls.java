@@ -49,6 +49,11 @@ public interface PeerCalls {
     /** Asks a member whether it takes part already; one of a build that does not know the question counts as one that does. */
     CompletableFuture<Running> runs(Peer peer, UUID group);
 
+    /** Asks a member for the size of the log that it retains, if that crowds its disk; otherwise the answer is 0. */
+    default CompletableFuture<Long> excessBytes(Peer peer, UUID group) {
+        return CompletableFuture.completedFuture(0L);
+    }
+
     /** The answer to {@link #versions}: each range as its oldest in the upper and its newest in the lower half of a number. */
     static long[] encode(VersionSupport support) {
         return new long[] {pack(support.featureLevels()), pack(support.applyVersions()), 0};

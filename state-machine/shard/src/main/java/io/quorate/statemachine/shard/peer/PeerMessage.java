@@ -26,7 +26,9 @@ public final class PeerMessage {
         /** Answered by entries from an LSN on, in a method of its own. */
         ENTRIES,
         /** The same, from the beginning of the segment on that has the LSN. */
-        SEGMENT
+        SEGMENT,
+        /** Answered by the size of a retained log that crowds the disk, or 0. */
+        EXCESS
     }
 
     /** A question. */

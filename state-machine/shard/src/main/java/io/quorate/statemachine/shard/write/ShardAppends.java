@@ -44,8 +44,10 @@ public final class ShardAppends {
     private final AwaitedStandbys standbys;
     private final ClusterClock clock;
     private final LeaseGate lease;
+    private final RetentionLimit retention;
 
-    public ShardAppends(ShardContext shard) {
+    public ShardAppends(ShardContext shard, RetentionLimit retention) {
+        this.retention = retention;
         this.shard = shard;
         this.group = shard.group();
         this.node = shard.node();
@@ -137,10 +139,11 @@ public final class ShardAppends {
                 internal
                         ? Optional.of(new Rejected(RejectReason.INVALID, "only replicas append records of this kind"))
                         : tooWide(concern)
-                                .or(this::refusal)
+                                .or(() -> refusal(records))
                                 .or(this::following)
                                 .or(this::belowOwnStateLevel)
                                 .or(lease::refusal)
+                                .or(retention::refusal)
                                 .or(() -> backPressure));
     }
 
@@ -202,10 +205,11 @@ public final class ShardAppends {
         PendingAppend append =
                 new PendingAppend(record, WriteConcern.MAJORITY, deadline, (at, how) -> outcome.complete(how), 0);
         if (record.kind() == EntryKind.STRIPE) { // publishing a file is a user's write
-            enqueue(List.of(append), refusal(record.kind()).or(lease::refusal));
+            enqueue(List.of(append), refusal(List.of(record)).or(lease::refusal));
             return outcome.thenApply(lease::checked);
         }
-        enqueue(List.of(append), refusal(record.kind()));
+        boolean shipped = record.kind() == EntryKind.SHIPPED || record.kind() == EntryKind.STATE;
+        enqueue(List.of(append), refusal(List.of(record)).or(() -> shipped ? retention.refusal() : Optional.empty()));
         return outcome;
     }
 
@@ -233,11 +237,10 @@ public final class ShardAppends {
 
     /** Why this replica takes no appends now, if it does not. */
     public Optional<Rejected> refusal() {
-        return refusal(EntryKind.USER);
+        return refusal(List.of());
     }
 
-    /** Changes of slots may use the disk's reserve: where a slot has filled the disk, only they make room. So may a demotion or a guard, which fence. */
-    private Optional<Rejected> refusal(EntryKind kind) {
+    private Optional<Rejected> refusal(List<LogRecord> records) {
         if (shard.isClosed()) {
             return Optional.of(new Rejected(RejectReason.UNAVAILABLE, shard.closed()));
         }
@@ -245,7 +248,7 @@ public final class ShardAppends {
         if (shard.state().isWitness() || !shard.leads() && !batcher.isHeld()) {
             return Optional.of(new Rejected(RejectReason.NOT_LEADER, notLeader()));
         }
-        if (node.disk().isFull() && kind != EntryKind.SLOT && kind != EntryKind.DEMOTE && kind != EntryKind.GUARD) {
+        if (node.disk().isFull() && !new ReserveUse(shard).admits(records)) {
             return Optional.of(new Rejected(RejectReason.DISK_FULL, node.disk().message()));
         }
         return shard.health().problem().map(problem -> new Rejected(RejectReason.UNAVAILABLE, problem));
@@ -285,6 +288,7 @@ public final class ShardAppends {
 
     private CompletableFuture<RaftBatcher.SubmitResult> submit(PendingBatch batch) {
         shard.metrics().submitted(batch.appends().size(), batch.payload().length());
+        retention.submitted(batch.payload().length());
         batch.whenPlaced((epoch, index) -> awaitOwnDisk(batch, epoch, index));
         group.propose(batch);
         return batch.ended();
@@ -342,6 +346,7 @@ public final class ShardAppends {
     /** This replica has become ready to lead. */
     public void leaderReady() {
         current = true;
+        retention.checkSoon();
         node.executors().workers().execute(batcher::pump);
     }
 

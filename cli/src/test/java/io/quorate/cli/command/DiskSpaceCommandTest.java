@@ -1,0 +1,169 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.kv.client.KvWritten;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.WriteConcern;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A reserve that is larger than any disk makes a node's disk count as full. */
+@Tag("integration")
+class DiskSpaceCommandTest {
+
+    private static final String FULL = "drain: 1s\ndiskReserve: 1000000GiB\n";
+    private static final List<String> ENGINES = List.of("raft", "paxos", "gossip");
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int VALUE_BYTES = 400_000;
+
+    @TempDir
+    private Path directory;
+
+    private LocalNodes nodes;
+
+    private CommandRun run(String command) {
+        return CommandRun.of((command + " --server " + nodes.servers(3)).split(" "));
+    }
+
+    private String ok(String command) {
+        CommandRun run = run(command + " --timeout 60s");
+        assertThat(run.status()).as(command + ": " + run).isZero();
+        return run.out();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        nodes.close();
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        nodes = new LocalNodes(directory, 3, "drain: 1s\n");
+        nodes.start(1);
+        nodes.start(2);
+        nodes.start(3);
+        ok("init");
+    }
+
+    private void fill(int node) throws IOException {
+        nodes.stop(node);
+        nodes.start(node, FULL);
+    }
+
+    private static Bytes value() {
+        byte[] value = new byte[VALUE_BYTES];
+        new Random(1).nextBytes(value);
+        return Bytes.wrap(value);
+    }
+
+    private void awaitRefusal(String command, String text) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(run(command + " --timeout 500ms").err()).contains("DISK_FULL", text));
+    }
+
+    private List<Path> largeTables() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> !file.startsWith(directory.resolve("n3"))
+                            && file.toString().endsWith(".sst")
+                            && file.toFile().length() > VALUE_BYTES)
+                    .toList();
+        }
+    }
+
+    @Test
+    void whatFreesSpaceWorksBelowTheReserve() throws IOException {
+        try (QuorateClient client = QuorateClient.of(nodes.address(1))) {
+            for (String engine : ENGINES) {
+                ok("shards create " + engine + " --consensus " + engine);
+                KvClient.of(client.shard(new ShardId(engine)))
+                        .withConcern(WriteConcern.ALL)
+                        .put(Bytes.utf8("large"), value());
+                ok("kv put " + engine + " apple 3 --concern all");
+                ok("snapshot take " + engine);
+            }
+        }
+        Path file = Files.writeString(directory.resolve("file"), "striped");
+        ok("raid put raft file " + file + " --redundancy raid5:2+1");
+        fill(1);
+        fill(2);
+        nodes.stop(3);
+        assertThat(largeTables()).isNotEmpty();
+
+        awaitRefusal("shards create more --nodes n1,n2", "reserve");
+        ok("raid delete raft file --yes");
+        for (String engine : ENGINES) {
+            awaitRefusal("kv put " + engine + " apple 4", "reserve");
+            ok("kv delete " + engine + " large");
+            ok("peers remove " + engine + " n3");
+        }
+        await().atMost(TIMEOUT)
+                .ignoreException(UncheckedIOException.class)
+                .untilAsserted(() -> assertThat(largeTables()).isEmpty());
+        fill(1);
+        for (String engine : ENGINES) {
+            assertThat(ok("kv get " + engine + " apple")).isEqualToIgnoringNewLines("3");
+            ok("shards remove " + engine + " --yes");
+        }
+    }
+
+    /** Only n2 is short of space, and it leads neither shard. */
+    @Test
+    void aDeadVoterOrReaderStopsItsOwnShardAndIsNamed() throws IOException {
+        ok("shards create witnessed --nodes n1,n3");
+        ok("peers add witnessed " + nodes.address(2) + " --role witness");
+        ok("shards create read --nodes n1 --consensus paxos");
+        ok("peers add read " + nodes.address(2) + " --role observer");
+        ok("slots create read away");
+        ok("slots create read limited --max-bytes 1000000");
+        fill(2);
+        nodes.stop(3);
+
+        writeUntilRefused("witnessed", "peers remove");
+        writeUntilRefused("read", "slot 'away'");
+        assertThat(run("status --json").out()).contains("log_retained", "slot_invalidated", "slot 'limited'");
+        assertThat(run("log tail read --slot limited").err()).contains("invalidated");
+
+        ok("peers remove witnessed n3");
+        ok("slots drop read away --yes");
+        ok("kv put read apple 3");
+        ok("kv put witnessed apple 3");
+        assertThat(run("status --json").out()).doesNotContain("log_retained");
+    }
+
+    private void writeUntilRefused(String shard, String holder) {
+        ok("kv put " + shard + " apple 1");
+        Bytes value = value();
+        try (QuorateClient client = QuorateClient.of(nodes.address(1))) {
+            KvClient keys = KvClient.of(client.shard(new ShardId(shard)));
+            for (int i = 0; i < 400; i++) {
+                CompletableFuture<KvWritten> put = keys.putAsync(Bytes.utf8("large"), value);
+                if (put.thenApply(written -> false)
+                                .completeOnTimeout(true, 1, TimeUnit.SECONDS)
+                                .join()
+                        && run("status").out().contains("shard " + shard + ": writes are refused")) {
+                    break;
+                }
+            }
+        }
+        awaitRefusal("kv put " + shard + " apple 2", holder);
+    }
+}

@@ -1,0 +1,43 @@
+package io.quorate.statemachine.shard.write;
+
+import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.stripe.ColdSegment;
+import io.quorate.wal.stripe.StripeCommand;
+import java.util.List;
+
+/** Decides which records a leader takes while its disk is below the reserve: the metadata, what fences, and what leads to more room. */
+record ReserveUse(ShardContext shard) {
+
+    /** A call is taken or refused whole, which ordered writers rely on. */
+    boolean admits(List<LogRecord> records) {
+        return shard.descriptor().shard().equals(ShardId.METADATA)
+                || !records.isEmpty() && records.stream().allMatch(this::admits);
+    }
+
+    private boolean admits(LogRecord record) {
+        return switch (record.kind()) {
+            case SLOT, DEMOTE, GUARD -> true;
+            case STRIPE -> !addsFile(StripeCommand.decode(record.payload()));
+            case SESSION_OPEN, SESSION_TOUCH, SESSION_CLOSE ->
+                shard.node().disk().takesDeletions();
+            case USER -> shard.node().disk().takesDeletions() && freesSpace(record.payload());
+            default -> false;
+        };
+    }
+
+    /** Tiering moves old log off this disk. */
+    private static boolean addsFile(StripeCommand command) {
+        return command instanceof StripeCommand.Begin && !command.name().startsWith(ColdSegment.PREFIX);
+    }
+
+    private boolean freesSpace(Bytes command) {
+        try {
+            return shard.state().freesSpace(command);
+        } catch (RuntimeException malformed) {
+            return false;
+        }
+    }
+}
