@@ -23,6 +23,8 @@ import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.ReplicatedLog;
 import io.quorate.wal.segment.EntryFrames;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -144,7 +146,7 @@ class ArchitectureTest {
             .orShould()
             .callMethod(System.class, "nanoTime");
 
-    /** Randomness and time enter as arguments (a {@code RandomGenerator}, a number); what has to wait is the shell's. */
+    /** Randomness and time enter as arguments (a {@code RandomGenerator}, a number); what has to wait is the shell's. A hash is pure. */
     @ArchTest
     static final ArchRule pureCoresDrawNoRandomNumbersAskNoClockAndWaitForNothing = noClasses()
             .that()
@@ -153,8 +155,11 @@ class ArchitectureTest {
             .doNotBelongToAnyOf(
                     ReplicatedLog.class, Membership.class) // the interface of logs, which answers with futures
             .should()
+            .dependOnClassesThat(resideInAPackage("java.security..")
+                    .and(not(belongToAnyOf(MessageDigest.class, NoSuchAlgorithmException.class))))
+            .orShould()
             .dependOnClassesThat()
-            .resideInAnyPackage("java.util.concurrent..", "java.security..", "java.util.logging..", "org.rocksdb..")
+            .resideInAnyPackage("java.util.concurrent..", "java.util.logging..", "org.rocksdb..")
             .orShould()
             .dependOnClassesThat()
             .haveNameMatching("java\\.util\\.(Random|SplittableRandom|Timer|TimerTask)")

@@ -247,6 +247,7 @@ class GeneratedClientTest {
 
     /** A queue for each stalled watcher would need 800 MB. */
     @Test
+    @Tag("chaos")
     void aThousandWatchersFitInTheHeapWhileTwentyMoreReadNothing() throws IOException {
         ApiCaller api = CALLERS.get(0);
         List<Socket> sockets = new ArrayList<>();

@@ -289,7 +289,11 @@ class JobsAndTimersTest {
                     QuorateClient client = second.client()) {
                 primary.init(1);
                 standby.init(1);
-                restoreWithTimer(primary);
+                LogRecord put = LogRecord.sessionless(
+                                EntryKind.USER,
+                                KvCommand.put(LASTING, KEY, HOUR).encode())
+                        .keyedBy(ONCE);
+                restore(primary, VersionSupport.EMBEDDING, put);
                 FencingToken old = listen(first, "n1").awaitToken();
                 standby.typed().createStandby(SHARD, "kv", List.of(), 1, SuiteEngine.consensus());
                 primary.typed()
@@ -318,14 +322,25 @@ class JobsAndTimersTest {
         }
     }
 
-    private void restoreWithTimer(ClusterAdmin admin) throws IOException {
+    @Test
+    void noIdempotencyKeyReachesALogThatAnOlderReplicaMayRead() throws IOException {
+        try (Nodes nodes = new Nodes(directory, name -> new Alarms())) {
+            nodes.start("n1");
+            try (ClusterAdmin admin = nodes.admin();
+                    QuorateClient client = nodes.client()) {
+                admin.init(1);
+                restore(admin, VersionSupport.FAILOVER, LogRecord.sessionless(EntryKind.USER, KEY));
+                assertThatThrownBy(() -> KvClient.of(client.shard(SHARD).idempotent(ONCE))
+                                .put(KEY, KEY))
+                        .hasMessageContaining("feature level 8, and idempotency keys need 9");
+            }
+        }
+    }
+
+    private void restore(ClusterAdmin admin, int featureLevel, LogRecord put) throws IOException {
         Path place = directory.resolve("archive");
         LogHistory history = LogHistory.of(new UUID(1, 2));
-        LogRecord level =
-                LogRecord.sessionless(EntryKind.VERSIONS, new LogVersions(VersionSupport.EMBEDDING, 1).encode());
-        LogRecord put = LogRecord.sessionless(
-                        EntryKind.USER, KvCommand.put(LASTING, KEY, HOUR).encode())
-                .keyedBy(ONCE);
+        LogRecord level = LogRecord.sessionless(EntryKind.VERSIONS, new LogVersions(featureLevel, 1).encode());
         List<LogEntry> entries = List.of(new LogEntry(new Lsn(1), 1, 1, level), new LogEntry(new Lsn(2), 1, 2, put));
         Archive archive = Archive.open(new DirectoryArchiveStore(place), SHARD, "kv");
         Archive.PieceWriter piece = archive.begin(ArchivePiece.Kind.LOG, "from-1");
