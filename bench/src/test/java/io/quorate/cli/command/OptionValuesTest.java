@@ -122,6 +122,7 @@ class OptionValuesTest {
             Map.entry("--max-failed", List.of("-1", "many", "")),
             Map.entry("--prefer-zones", List.of("Upper", "a/b/c", "a,none", "")),
             Map.entry("--balance", List.of("maybe", "")),
+            Map.entry("--rebalance", List.of("maybe", "")),
             Map.entry("--of", NAMES),
             Map.entry("--arbiter-shard", NAMES),
             Map.entry("--promote-after", List.of("0s", "soon", "")),

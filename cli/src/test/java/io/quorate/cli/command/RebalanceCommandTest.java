@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,49 @@ class RebalanceCommandTest {
         assertThat(ok("failover enable --rebalance off --json")).doesNotContain("rebalance");
         ok("failover maintenance on");
         assertThat(run(ExitCode.REFUSED, "nodes rebalance").err()).contains("maintenance off");
+    }
+
+    @Test
+    @Tag("chaos")
+    void theSourceOfOneMoveAndTheTargetOfAnotherStopAndReturn() throws IOException {
+        nodes = new LocalNodes(directory, 4, "drain: 1s\n");
+        nodes.start(1);
+        ok("init --voters 1");
+        ok("failover spare on n1");
+        add(2);
+        add(3);
+        for (String engine : ENGINES) {
+            ok("shards create " + engine + " --nodes n1,n2,n3 --consensus " + engine);
+            ok("kv put " + engine + " apple 3 --concern all");
+        }
+        add(4);
+
+        rebalanceWhileStopping(2);
+        rebalanceWhileStopping(4);
+
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> ok("nodes rebalance"));
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> ok("status"));
+        for (String engine : ENGINES) {
+            assertThat(ok("kv get " + engine + " apple")).isEqualToIgnoringNewLines("3");
+            assertThat(Stream.of("n1.", "n2.", "n3.", "n4.").filter(ok("peers list " + engine)::contains))
+                    .hasSize(3);
+        }
+    }
+
+    private void rebalanceWhileStopping(int node) throws IOException {
+        try (ClusterAdmin admin =
+                new ClusterAdmin(List.of(nodes.address(1)), Optional.empty(), Duration.ofMinutes(1), line -> {})) {
+            assertThatThrownBy(() -> FailoverAdmin.of(admin).rebalance(false, line -> {
+                        throw new IllegalStateException(line);
+                    }))
+                    .hasMessageContaining("moving shard");
+        }
+        nodes.stop(node);
+        CommandRun meanwhile = CommandRun.of("nodes", "rebalance", "--timeout", "6s", "--server", nodes.address(1));
+        assertThat(meanwhile.status()).as(meanwhile.toString()).isEqualTo(ExitCode.PARTLY.status());
+        nodes.start(node);
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(ok("failover history --json")).doesNotContain("RUNNING"));
     }
 
     private void interruptTheFirstMove() throws IOException {
