@@ -93,4 +93,11 @@ class RebalanceScenariosTest {
         assertThat(replicas()).containsExactly(4L, 4L, 4L, 0L, 3L);
         assertThat(cluster.started).filteredOn(FailoverAction::addsMember).hasSize(3);
     }
+
+    @Test
+    void theOrderOfAStoppedCommandExpires() {
+        beginMove();
+        simulator.runFor(60_000);
+        assertThat(cluster.started).filteredOn(FailoverAction::addsMember).hasSize(1);
+    }
 }
