@@ -6,20 +6,28 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.cli.command.Main;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.server.QuorateServer;
+import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.kv.client.KvWritten;
 import io.quorate.statemachine.logapp.LogCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import io.quorate.statemachine.route.Router;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.IdempotencyKey;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.http.HttpClient;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,6 +67,7 @@ class RetriesAndChangesTest {
         SERVERS[index] = QuorateServer.builder(QuorateNode.builder(name, address(index), directory.resolve(name))
                         .memory(RocksDbMemory.local()))
                 .http(address(2 + index))
+                .failover()
                 .drainTimeout(Duration.ofMillis(1))
                 .start();
     }
@@ -201,5 +210,33 @@ class RetriesAndChangesTest {
         keyed("1").put("shards/carts/keys/a", "1").expect(400, "no idempotency keys");
         api.get("shards/carts/changes").expect(409, "gossip");
         assertThat(quorate(3, "kv watch carts")).contains("gossip");
+    }
+
+    @Test
+    void aSplitEndsTheStreamAndBothHalvesKnowTheKeys() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("route.yaml"),
+                "shards: {whole: {voters: [n1]}}\nroutes: {users: {ranges: [{shard: whole}]}}\n");
+        quorate(0, "topology apply " + file + " --yes");
+        String start = position("whole");
+        try (EventReader events = new EventReader(api, "shards/whole/changes");
+                QuorateClient client = QuorateClient.create(ClientConfig.of(address(0)))) {
+            Router router = Router.open(client, "users");
+            Supplier<List<KvWritten>> writes = () -> Stream.of("a", "z")
+                    .map(Bytes::utf8)
+                    .map(key -> KvClient.of(router.at(key).idempotent(new IdempotencyKey(key.utf8())))
+                            .put(key, key))
+                    .toList();
+            List<KvWritten> first = writes.get();
+
+            quorate(0, "shards split whole --at m --into low,high --yes");
+
+            assertThat(writes.get()).isEqualTo(first);
+            assertThat(Stream.generate(events::nextChanges).limit(2)).containsExactly("put a a", "put z z");
+            assertThat(events.nextNamed("end").data().path("code").asText()).isIn("STANDBY", "SHARD_REPLACED");
+        }
+        assertThat(api.get("shards/whole/changes?after=" + start).expect(200).text())
+                .containsSubsequence("\"z\"", "event: end", "SHARD_REPLACED");
+        api.get("shards/low/changes?after=" + start).expect(410);
     }
 }
