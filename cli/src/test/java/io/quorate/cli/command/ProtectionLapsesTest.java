@@ -76,9 +76,12 @@ class ProtectionLapsesTest {
 
         assertThat(nodes.attempt("standby demote s --yes" + atA).err()).contains("its archive at");
         await().atMost(MovableNodes.TIMEOUT).until(() -> applied("a").equals(applied("b")));
-        nodes.run("standby promote s --yes" + atB);
+        assertThat(nodes.attempt("standby promote s --yes" + atB).err()).contains("its archive at");
         nodes.run("standby attach s " + addresses.get(0) + atB);
         ship("third", atB, atA);
+        awaitDegraded("its archive at", atB);
+        nodes.run("archive stop s --yes" + atB);
+        nodes.eventually("status" + atB);
 
         awaitDegraded("its archive at", atA);
         nodes.run("archive stop s --yes" + atA);

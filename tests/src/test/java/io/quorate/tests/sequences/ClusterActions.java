@@ -287,6 +287,9 @@ final class ClusterActions {
         List<String> affected =
                 site.shards().filter(shard -> !site.hasQuorum(shard)).toList();
         Set<WriteLedger.Write> before = Set.copyOf(world.ledger.owed());
+        site.shards()
+                .filter(shard -> site.hasLostAllMembers(shard) || lost.containsAll(site.members(shard)))
+                .forEach(site.givenUp::add);
         List<Reply> replies = new ArrayList<>();
         boolean done = Waiting.until(Waiting.GRACE, () -> {
             Reply reply = world.run(site, "recover --lost %s --yes", lost);

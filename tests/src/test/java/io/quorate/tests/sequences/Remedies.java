@@ -24,6 +24,7 @@ final class Remedies {
             new Remedy("run 'quorate salvage list'", AT_ONCE, (site, found) -> salvageAll(site)),
             new Remedy("it is damaged", Waiting.GRACE.multipliedBy(2), (site, found) -> giveUpDamagedNodes(site)),
             new Remedy("it is damaged|its repair has not|'quorate repair'", Duration.ofSeconds(1), this::repair),
+            new Remedy("([st]): no leader", IF_IT_LASTS, this::repeatRemoval),
             new Remedy("'quorate peers remove (\\w+) (\\w+)-", AT_ONCE, (site, found) -> removePeer(site, found)),
             new Remedy("(\\w+) on (\\w+)-\\S+: the node does not have it", IF_IT_LASTS, this::rebuildReplica),
             new Remedy("no leader|'quorate recover'", Waiting.GRACE, (site, found) -> giveUpDamagedNodes(site)),
@@ -101,6 +102,13 @@ final class Remedies {
         world.ledger.noteSaved(file);
         if (offline || Files.exists(file)) {
             world.run(site, "salvage discard %s --yes", id);
+        }
+    }
+
+    /** Metadata whose majority went back to an image has forgotten that the shard was removed. */
+    private void repeatRemoval(Site site, Matcher found) {
+        if (world.shards().noneMatch(shard -> shard.name.equals(found.group(1)))) {
+            world.run(site, "shards remove %s --yes", found.group(1));
         }
     }
 

@@ -20,6 +20,8 @@ final class Runbook {
         world.justStarted.clear();
         FaultActions.down(world).toList().forEach(world::start);
         world.settle();
+        // A lost node refuses to start, and its report needs a cluster that is up by then.
+        FaultActions.down(world).toList().forEach(world::start);
         world.writers.round();
         FencingChecks.check(world);
         // A node that has just returned may need a moment to report what it has.
@@ -68,7 +70,10 @@ final class Runbook {
             StandbyActions.removeSecondary(world, shard);
             StandbyActions.createStandby(world, shard);
         } else if (hasNoSurvivor(shard.primary, shard)) {
-            if (shard.attached) {
+            if (shard.needsRejoin) {
+                world.run(world.secondary(shard), "standby arbiter remove %s --yes", shard);
+            }
+            if (shard.attached || shard.needsRejoin) {
                 StandbyActions.promote(world, shard);
             }
             if (hasNoSurvivor(shard.primary, shard)) {
@@ -83,7 +88,7 @@ final class Runbook {
     }
 
     private static boolean hasNoSurvivor(Site site, Shard shard) {
-        return site.has(shard.name) && site.listed().noneMatch(site.members(shard.name)::contains);
+        return site.hasLostAllMembers(shard.name);
     }
 
     private void followStatus(Site site) {

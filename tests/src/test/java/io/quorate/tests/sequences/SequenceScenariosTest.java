@@ -31,6 +31,25 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void theLossOfAPrimaryDoesNotEndItsArchiveUnnoticed() {
+        check("lost-archiver", "init 2 2; create s raft a1; standby s; archive s; stop a1; recover a1; promote s");
+    }
+
+    @Test
+    void aFormerPrimaryTakesOverFromItsLostSuccessor() {
+        check(
+                "lost-successor",
+                "init 2 2; create s raft a2; standby s; promote s; rejoin s; promote s; stop a2; recover a2");
+    }
+
+    @Test
+    void aPrimaryIsFencedByAStandbyThatHasMovedToANewNode() {
+        check(
+                "moved-standby",
+                "init 1 1; create s raft a1; standby s; switchover s; stop b1; promote s; move-replica s a1 a2; start b1");
+    }
+
+    @Test
     void aRemovedGossipReplicaTakesNoWritesForItsSuccessor() {
         check(
                 "removed-replica",

@@ -33,6 +33,9 @@ final class Site {
     /** The addresses of the first nodes. Commands and one client keep them, whatever becomes of those nodes. */
     final List<String> firstSeeds = new ArrayList<>();
 
+    /** The shards whose members were all declared lost. Rebuilt metadata does not list them. */
+    final Set<String> givenUp = new TreeSet<>();
+
     private final Map<String, Placement> placements = new TreeMap<>();
     private final Set<String> registered = new TreeSet<>();
 
@@ -96,6 +99,13 @@ final class Site {
 
     private static boolean names(Collection<String> peers, Machine machine) {
         return peers.stream().anyMatch(peer -> peer.startsWith(machine.name + "."));
+    }
+
+    /** A member whose machine has joined again on a new disk is still lost. */
+    boolean hasLostAllMembers(String shard) {
+        return placement(shard)
+                .map(placed -> placed.active() && Collections.disjoint(placed.members(), registered))
+                .orElseGet(() -> givenUp.contains(shard));
     }
 
     boolean hasQuorum(String shard) {
@@ -187,6 +197,7 @@ final class Site {
         placements.clear();
         for (JsonNode record : shards.get().path("shards")) {
             JsonNode shard = record.path("descriptor");
+            givenUp.remove(shard.path("shard").asText());
             boolean active = !Set.of("CREATING", "REMOVING")
                     .contains(record.path("state").asText());
             placements.put(

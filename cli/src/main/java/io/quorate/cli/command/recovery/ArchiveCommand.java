@@ -162,10 +162,15 @@ public final class ArchiveCommand extends CommandGroup {
                     .require(confirmed, "what shard " + shard() + " is told from now on is not archived");
             SlotCommand command = SlotCommand.of(Operation.DROP, SLOT);
             Logged answer = withAdmin(admin -> {
+                boolean reported = !LapseNotices.ofArchive(admin, shard()).isEmpty();
                 try {
                     return admin.typed().changeSlot(shard(), command);
                 } catch (AdminException e) {
-                    if (hasEnded(admin, e) && LapseNotices.withdraw(admin, shard(), output())) {
+                    if (hasEnded(admin, e)
+                            && (LapseNotices.withdraw(admin, shard(), output())
+                                    || reported
+                                            && LapseNotices.ofArchive(admin, shard())
+                                                    .isEmpty())) {
                         return new Logged(Lsn.ZERO);
                     }
                     throw e;

@@ -45,6 +45,20 @@ final class LapseNotices {
         }
     }
 
+    /** Returns what the status says about a shard's archive. */
+    static List<String> ofArchive(ClusterAdmin admin, ShardId shard) {
+        try {
+            return admin.typed().status().stream()
+                    .flatMap(node -> node.lapses().stream())
+                    .filter(lapse -> lapse.shard().equals(shard) && lapse.kind().equals("archive"))
+                    .map(lapse -> "shard " + shard + ": " + lapse.text())
+                    .distinct()
+                    .toList();
+        } catch (AdminException shownByTheNextStatus) {
+            return List.of();
+        }
+    }
+
     /** Withdraws the note on an ended archive, and returns whether there was one. */
     static boolean withdraw(ClusterAdmin admin, ShardId shard, Output output) {
         return send(admin, new ProtectionLapses.EndedArchive(shard.value(), ""), output);

@@ -330,7 +330,9 @@ public final class StandbyCommand extends CommandGroup {
                 }
                 arbiters.status(shard()).ifPresent(status -> output().note(StandbyArbiterCommand.describe(status)));
             }
-            return new Promotion(admin.typed().promoteStandby(shard()), needsLease);
+            Switchover report = admin.typed().promoteStandby(shard());
+            LapseNotices.ofArchive(admin, shard()).forEach(output()::note);
+            return new Promotion(report, needsLease);
         }
 
         /** A former primary keeps its arbiter, which may have voted for the other side. */

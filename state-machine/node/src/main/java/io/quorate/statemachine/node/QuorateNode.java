@@ -56,6 +56,7 @@ import io.quorate.statemachine.stripe.GrpcChunkNodes;
 import io.quorate.statemachine.stripe.StripeKeeper;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.membership.MembershipService;
@@ -554,11 +555,17 @@ public final class QuorateNode implements AutoCloseable {
 
     /** Takes what primaries send to standbys here; empty while there are no shards. */
     public Optional<ShipService> standbys() {
-        return host().map(QuorateNode::standbysOf);
+        return host().map(this::standbysOf);
     }
 
-    private static ShipService standbysOf(RatisShardHost shards) {
-        return new ShipService(shards, shards.preloads()::take);
+    private ShipService standbysOf(RatisShardHost shards) {
+        return new ShipService(
+                shards, shards.preloads()::take, shard -> shards.shards().authority().facts().of(shard).stream()
+                        .filter(fact -> !fact.current().containsKey(identity().peer()))
+                        .flatMap(fact -> shards.shards().addresses().peers().stream()
+                                .filter(peer -> fact.current().containsKey(peer.id())))
+                        .map(Peer::address)
+                        .toList());
     }
 
     private String addressOf(PeerId peer, String recorded) {

@@ -3,14 +3,19 @@ package io.quorate.statemachine.service;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
@@ -21,10 +26,20 @@ public final class ShipService implements BindableService {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final ShardDirectory shards;
+    private final Function<ShardId, List<String>> members;
     private final Function<ShipRequest, Optional<ShipAnswer>> preloads;
 
     /** @param preloads take what is for a shard that is not founded yet; empty if there is no such shard */
     public ShipService(ShardDirectory shards, Function<ShipRequest, Optional<ShipAnswer>> preloads) {
+        this(shards, preloads, shard -> List.of());
+    }
+
+    /** @param members returns the addresses of a shard's members, so that a primary finds a standby that has moved to other nodes */
+    public ShipService(
+            ShardDirectory shards,
+            Function<ShipRequest, Optional<ShipAnswer>> preloads,
+            Function<ShardId, List<String>> members) {
+        this.members = members;
         this.shards = Objects.requireNonNull(shards, "shards");
         this.preloads = Objects.requireNonNull(preloads, "preloads");
     }
@@ -39,9 +54,22 @@ public final class ShipService implements BindableService {
         }
         return shard.isPresent()
                 ? shard.get().shipping().follow(request, TIMEOUT)
-                : CompletableFuture.completedFuture(preloads.apply(request)
-                        .orElseGet(() -> ShipAnswer.refused(
-                                RejectReason.UNKNOWN_SHARD, "no shard '" + request.shard() + "' on this node")));
+                : CompletableFuture.completedFuture(preloads.apply(request).orElseGet(() -> notHere(request.shard())));
+    }
+
+    /** Names a random member, because any one may be down. */
+    private ShipAnswer notHere(ShardId shard) {
+        List<String> others = members.apply(shard);
+        String next =
+                others.isEmpty() ? "" : others.get(ThreadLocalRandom.current().nextInt(others.size()));
+        return new ShipAnswer(
+                Optional.of(RejectReason.UNKNOWN_SHARD),
+                "no shard '" + shard + "' on this node",
+                next,
+                Lsn.ZERO,
+                0,
+                false,
+                LogHistory.NONE);
     }
 
     @Override

@@ -78,7 +78,7 @@ final class PromotionWatch implements Runnable, SlotSender {
     @Override
     public void run() {
         for (int next = 0; !closed; next = (next + 1) % target.addresses().size()) {
-            ask(target.addresses().get(next));
+            ask(target.addresses().get(next)).ifPresent(this::ask);
             try {
                 TimeUnit.NANOSECONDS.sleep(EACH.toNanos());
             } catch (InterruptedException e) {
@@ -87,14 +87,19 @@ final class PromotionWatch implements Runnable, SlotSender {
         }
     }
 
-    private void ask(String address) {
+    /** Returns the address of a member if the node no longer has the standby. */
+    private Optional<String> ask(String address) {
         try (StandbyLink link = connect.apply(address)) {
-            fenceIfPromoted(source, new ShipWindow(link, (taken, after) -> {}).ask(source.greeting(target)));
+            ShipAnswer answer = new ShipWindow(link, (taken, after) -> {}).ask(source.greeting(target));
+            fenceIfPromoted(source, answer);
+            return Optional.of(answer.leader())
+                    .filter(member -> !member.isEmpty() && answer.history().life() == 0 && !ShipTarget.isHttp(address));
         } catch (StandbyLostException e) {
             log.debug("[{}] {} does not say whether it was promoted: {}", source.name(), address, e.getMessage());
         } catch (RuntimeException e) {
             log.error("[{}] asking {} met a bug; tried again", source.name(), address, e);
         }
+        return Optional.empty();
     }
 
     @Override

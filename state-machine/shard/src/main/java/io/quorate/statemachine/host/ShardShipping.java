@@ -50,6 +50,11 @@ public interface ShardShipping {
         return CompletableFuture.completedFuture(0);
     }
 
+    /** Returns the target of the archive that this log had at an earlier primary, if it is now a primary without one. */
+    default Optional<String> endedArchive() {
+        return Optional.empty();
+    }
+
     /** This node's wall time less the shard's cluster time, in milliseconds; where it does not lead, that of the last entry. */
     long clockBehindMillis();
 

@@ -14,6 +14,7 @@ import io.quorate.wal.apply.WriterSessions;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.EntryBatch;
+import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
@@ -295,6 +296,9 @@ public final class ReplicaStateMachine {
 
     private void placed(LogEntry entry) {
         timers.placed(entry);
+        if (entry.kind() != EntryKind.USER) {
+            StoredArchiveMark.update(entry, system, store, batch);
+        }
         Optional<SlotNeed> need = system.slots().need();
         if (need.isEmpty()) {
             journaled.clear();

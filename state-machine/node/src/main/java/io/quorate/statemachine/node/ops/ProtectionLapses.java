@@ -143,6 +143,13 @@ public final class ProtectionLapses {
             }
             return lapses;
         }
+        shard.shipping()
+                .endedArchive()
+                .ifPresent(target -> lapses.add(new Lapse(
+                        id,
+                        "archive",
+                        "its archive at " + ArchiveTarget.parse(target).place()
+                                + " ends with its former primary (run 'quorate archive start' or 'stop' here)")));
         if (standing.guard().equals(ShardGuard.IN_DOUBT)) {
             lapses.add(
                     new Lapse(

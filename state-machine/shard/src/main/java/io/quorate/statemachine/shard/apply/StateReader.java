@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.concurrent.SharedUse;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.replica.StoredArchiveMark;
 import io.quorate.statemachine.replica.StoredOutcomes;
 import io.quorate.statemachine.replica.StoredSkips;
 import io.quorate.statemachine.replica.StoredTimers;
@@ -24,6 +25,7 @@ import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedState;
 import io.quorate.wal.slot.EntryOutcomes;
+import io.quorate.wal.slot.SlotCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -158,6 +160,16 @@ public final class StateReader {
         try (StateSnapshot snapshot = open.snapshot()) {
             return recent.between(first, last)
                     .orElseGet(() -> StoredOutcomes.between(snapshot.view(Keyspace.SYSTEM), first, last));
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** As {@link StoredArchiveMark#read}. */
+    public Optional<SlotCommand> archiveMark() {
+        StateStore open = enter();
+        try (StateSnapshot snapshot = open.snapshot()) {
+            return StoredArchiveMark.read(snapshot.view(Keyspace.SYSTEM));
         } finally {
             use.exit();
         }

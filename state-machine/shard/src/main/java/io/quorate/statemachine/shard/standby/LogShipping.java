@@ -28,6 +28,7 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
@@ -42,6 +43,7 @@ import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.ship.ShippedState;
 import io.quorate.wal.slot.EntryOutcomes;
+import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.UserFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -102,6 +104,22 @@ public final class LogShipping implements ShardShipping {
     @Override
     public CompletableFuture<LogSlice> tail(Lsn from, SliceLimits limits, Duration wait) {
         return tailer.tail(from, entry -> true, limits, System.nanoTime() + wait.toNanos());
+    }
+
+    @Override
+    public Optional<String> endedArchive() {
+        if (standing().standby() || standing().history().life() <= 1) {
+            return Optional.empty();
+        }
+        try {
+            return state.reader()
+                    .archiveMark()
+                    .filter(start -> state.facts().slots().stream()
+                            .noneMatch(slot -> slot.name().equals(start.slot())))
+                    .map(SlotCommand::target);
+        } catch (ReadUnavailableException reportedByTheReplica) {
+            return Optional.empty();
+        }
     }
 
     @Override
