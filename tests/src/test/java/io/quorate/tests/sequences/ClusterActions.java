@@ -290,10 +290,12 @@ final class ClusterActions {
         site.shards()
                 .filter(shard -> site.hasLostAllMembers(shard) || lost.containsAll(site.members(shard)))
                 .forEach(site.givenUp::add);
+        site.lastLost = lost;
         List<Reply> replies = new ArrayList<>();
         boolean done = Waiting.until(Waiting.GRACE, () -> {
             Reply reply = world.run(site, "recover --lost %s --yes", lost);
             replies.add(0, reply);
+            site.noteLostShards(reply);
             return reply.ok()
                     || reply.code() == ExitCode.PARTLY.status() && !reply.text().contains("repeat");
         });

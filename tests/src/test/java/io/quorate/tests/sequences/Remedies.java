@@ -24,6 +24,7 @@ final class Remedies {
             new Remedy("run 'quorate salvage list'", AT_ONCE, (site, found) -> salvageAll(site)),
             new Remedy("it is damaged", Waiting.GRACE.multipliedBy(2), (site, found) -> giveUpDamagedNodes(site)),
             new Remedy("it is damaged|its repair has not|'quorate repair'", Duration.ofSeconds(1), this::repair),
+            new Remedy("a recovery has not finished", IF_IT_LASTS, (site, found) -> repeatRecovery(site)),
             new Remedy("([st]): no leader", IF_IT_LASTS, this::repeatRemoval),
             new Remedy("'quorate peers remove (\\w+) (\\w+)-", AT_ONCE, (site, found) -> removePeer(site, found)),
             new Remedy("(\\w+) on (\\w+)-\\S+: the node does not have it", IF_IT_LASTS, this::rebuildReplica),
@@ -110,6 +111,10 @@ final class Remedies {
         if (world.shards().noneMatch(shard -> shard.name.equals(found.group(1)))) {
             world.run(site, "shards remove %s --yes", found.group(1));
         }
+    }
+
+    private void repeatRecovery(Site site) {
+        ClusterActions.recover(world, site.lastLost);
     }
 
     private boolean removePeer(Site site, Matcher found) {

@@ -36,6 +36,12 @@ final class Site {
     /** The shards whose members were all declared lost. Rebuilt metadata does not list them. */
     final Set<String> givenUp = new TreeSet<>();
 
+    /** The generation of each shard of which {@code recover} has said that no survivor has its data. */
+    private final Map<String, Long> declaredLost = new TreeMap<>();
+
+    /** The lost nodes that the last {@code recover} was given. */
+    List<Machine> lastLost = List.of();
+
     private final Map<String, Placement> placements = new TreeMap<>();
     private final Set<String> registered = new TreeSet<>();
 
@@ -104,8 +110,19 @@ final class Site {
     /** A member whose machine has joined again on a new disk is still lost. */
     boolean hasLostAllMembers(String shard) {
         return placement(shard)
-                .map(placed -> placed.active() && Collections.disjoint(placed.members(), registered))
+                .map(placed -> placed.active()
+                        && (Collections.disjoint(placed.members(), registered)
+                                || declaredLost.getOrDefault(shard, 0L) == placed.generation()))
                 .orElseGet(() -> givenUp.contains(shard));
+    }
+
+    void noteLostShards(Reply recovery) {
+        placements.forEach((shard, placed) -> {
+            if (recovery.text().contains("shard " + shard + " is lost: no survivor")
+                    && members(shard).stream().noneMatch(member -> works(member) && !member.damaged)) {
+                declaredLost.put(shard, placed.generation());
+            }
+        });
     }
 
     boolean hasQuorum(String shard) {
