@@ -96,8 +96,11 @@ class RebalanceScenariosTest {
 
     @Test
     void theOrderOfAStoppedCommandExpires() {
-        beginMove();
-        simulator.runFor(60_000);
-        assertThat(cluster.started).filteredOn(FailoverAction::addsMember).hasSize(1);
+        cluster.policy = cluster.policy.withPaused(true);
+        order(true, 1);
+        simulator.runFor(5_000);
+        cluster.policy = cluster.policy.withPaused(false);
+        simulator.runFor(10_000);
+        assertThat(cluster.started).isEmpty();
     }
 }
