@@ -92,7 +92,8 @@ final class DamagedCluster implements AutoCloseable {
     Map<String, Path> filesOf(Machine node, String shard) {
         return Harm.kinds(
                 node.directory,
-                "shards/" + shard + ".shard|(?!set-aside).*" + shards.get(shard).groupId() + ".*");
+                "shards/" + shard + ".shard|(?!set-aside|.*/cut-).*"
+                        + shards.get(shard).groupId() + ".*");
     }
 
     /** Waits until each replica that answers has exactly the acknowledged keys, and until at least so many answer. */

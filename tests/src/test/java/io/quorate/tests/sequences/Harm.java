@@ -42,7 +42,8 @@ enum Harm {
                                 .relativize(file)
                                 .toString()
                                 .replaceAll("[0-9a-f-]{36}|\\w+(?=\\.shard)|\\d+", "#")
-                                .replaceAll("^live/.*", "live"),
+                                .replaceAll("^live/.*", "live")
+                                .replaceAll("[^/]*\\.md#", "#.md5"),
                         file));
         return kinds;
     }
