@@ -3,7 +3,9 @@ package io.quorate.tests.sequences;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -55,6 +57,9 @@ class DamagedFilesTest {
             before = covered.size();
             try (ClusterAdmin admin = cluster.admin()) {
                 cluster.shards.values().forEach(shard -> admin.typed().checkpoint(shard.shard()));
+                if (!covered.contains("raft raft/#/current/log_#-# DELETE")) {
+                    closeSegments(admin);
+                }
             }
             cluster.write();
             cluster.awaitKeys(3);
@@ -90,6 +95,15 @@ class DamagedFilesTest {
                 "NODE",
                 "FACTS")) {
             assertThat(covered).as(kind).anyMatch(done -> done.contains(kind) && done.endsWith("DELETE"));
+        }
+    }
+
+    /** Ratis closes a segment when the term changes. */
+    private void closeSegments(ClusterAdmin admin) {
+        for (int i = 0; i < 5; i++) {
+            ShardId shard = new ShardId("raft" + i);
+            boolean onThird = admin.typed().leader(shard).node().value().equals("n3");
+            admin.typed().transferLeadership(shard, new NodeId(onThird ? "n2" : "n3"));
         }
     }
 
