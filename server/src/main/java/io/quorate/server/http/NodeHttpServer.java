@@ -138,7 +138,8 @@ public final class NodeHttpServer implements AutoCloseable {
         HttpConfiguration http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(MAX_HEADER_BYTES);
-        http.setIdleTimeout(CLIENT_TIMEOUT.toMillis());
+        // This timeout fails a write in progress, so it must not fire just as a timed-out request is answered.
+        http.setIdleTimeout(CLIENT_TIMEOUT.plusSeconds(1).toMillis());
         http.setHeaderCacheCaseSensitive(true); // tokens differ by case
         http.setHeaderCacheSize(0); // the cache takes about 100 KB for each connection
         // A key may hold any bytes. Routes match the raw path and none maps it to a file, so no path is ambiguous here.
