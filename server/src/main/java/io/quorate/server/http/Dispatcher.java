@@ -282,7 +282,8 @@ final class Dispatcher {
             return writer.write(true, reply.body());
         }
         HttpStream stream = new HttpStream(
-                writer, request.getConnectionMetaData().getConnector().getExecutor());
+                writer,
+                request.getConnectionMetaData().getConnector().getServer().getThreadPool());
         accepted.add(stream);
         if (request.getMethod().equals("HEAD")) {
             stream.close();

@@ -41,7 +41,8 @@ public final class HttpCall {
 
     HttpCall(Request request, HttpRoute route, Map<String, String> variables, RequestGuard guard) {
         this.request = request;
-        this.executor = request.getConnectionMetaData().getConnector().getExecutor();
+        this.executor =
+                request.getConnectionMetaData().getConnector().getServer().getThreadPool();
         this.route = route;
         this.guard = guard;
         this.parameters = new HashMap<>(variables);

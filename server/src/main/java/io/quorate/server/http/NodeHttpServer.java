@@ -124,11 +124,22 @@ public final class NodeHttpServer implements AutoCloseable {
                         .filter(lane -> !lane.carriesData())
                         .mapToInt(lane -> lane.maxRunning)
                         .sum();
-        QueuedThreadPool threads = new QueuedThreadPool(blocked + SELECTORS + SPARE_THREADS, 2, KEEP_ALIVE_MILLIS);
+        QueuedThreadPool threads = new QueuedThreadPool(blocked + SPARE_THREADS, 2, KEEP_ALIVE_MILLIS);
         threads.setName("http");
         threads.setDaemon(true);
         threads.setReservedThreads(0);
         threads.setMaxEvictCount(SPARE_THREADS);
+        threads.setStopTimeout(STOP_MILLIS);
+        return threads;
+    }
+
+    /** Nothing blocks these threads, so a few are enough. A large pool would wake another thread after each answer. */
+    private static QueuedThreadPool connectionThreads() {
+        int workers = Math.max(2, Runtime.getRuntime().availableProcessors() / 2);
+        QueuedThreadPool threads = new QueuedThreadPool(SELECTORS + workers, SELECTORS + 1, KEEP_ALIVE_MILLIS);
+        threads.setName("http-io");
+        threads.setDaemon(true);
+        threads.setReservedThreads(0);
         threads.setStopTimeout(STOP_MILLIS);
         return threads;
     }
@@ -149,7 +160,7 @@ public final class NodeHttpServer implements AutoCloseable {
         tls.ifPresent(secured -> http.addCustomizer(new SecureRequestCustomizer(false)));
         ServerConnector connector = new ServerConnector(
                 server,
-                null,
+                connectionThreads(),
                 null,
                 null,
                 0,
