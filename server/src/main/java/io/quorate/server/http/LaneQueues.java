@@ -19,8 +19,10 @@ import org.eclipse.jetty.util.thread.SerializedExecutor;
  */
 final class LaneQueues {
     static final int MAX_PER_QUEUE = 1024;
-    /** The size of an answer is not known in advance, so only their number bounds the memory of reads. */
-    static final int MAX_RUNNING_READS = 64;
+    /** Linearizable reads that run together share a round of consensus. {@link Dispatcher} bounds the bytes of their answers. */
+    static final int MAX_RUNNING_READS = 256;
+    /** These answers are converted before their bytes are counted, so only their number bounds their memory. */
+    static final int MAX_RUNNING_JSON_READS = 32;
 
     static final int MAX_BODY_BYTES = 64 << 20;
     /** The number of places is enough of a bound for bodies up to this size. */
@@ -48,11 +50,15 @@ final class LaneQueues {
             if (route.changes()) {
                 return new Demand("writes to shard " + shard, weight, MAX_PER_QUEUE);
             }
-            // These need no leader, so they must not wait for reads that do.
+            boolean raw =
+                    route.path().endsWith("/keys/{key...}") || route.path().endsWith("/query");
+            // Eventual reads need no leader, so they must not wait for reads that do.
             boolean eventual =
                     call.text("consistency").filter("eventual"::equals).isPresent();
             return new Demand(
-                    (eventual ? "eventual reads of shard " : "reads of shard ") + shard, weight, MAX_RUNNING_READS);
+                    (eventual ? "eventual " : "") + (raw ? "reads" : "lists") + " of shard " + shard,
+                    weight,
+                    raw ? MAX_RUNNING_READS : MAX_RUNNING_JSON_READS);
         }
     }
 
