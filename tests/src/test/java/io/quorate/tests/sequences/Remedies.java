@@ -117,6 +117,28 @@ final class Remedies {
         ClusterActions.recover(world, site.lastLost);
     }
 
+    /** A lost node cannot report to a cluster whose nodes have all been replaced, so the operator follows its refusal to start. */
+    void salvageStranded(Machine machine) {
+        Site site = world.siteOf(machine);
+        if (site.working().map(Machine::address).anyMatch(site.firstSeeds::contains)) {
+            return;
+        }
+        world.run(site, "salvage list --data-directory %s", machine.directory)
+                .text()
+                .lines()
+                .filter(line -> line.matches("\\S+  shard .*"))
+                .forEach(line -> {
+                    Path file = world.newPath("salvage");
+                    world.run(
+                            site,
+                            "salvage read %s --save %s --data-directory %s",
+                            line.split(" ")[0],
+                            file,
+                            machine.directory);
+                    world.ledger.noteSaved(file);
+                });
+    }
+
     private boolean removePeer(Site site, Matcher found) {
         return world.run(site, "peers remove %s %s --timeout 10s", found.group(1), world.machine(found.group(2)))
                 .ok();

@@ -22,6 +22,7 @@ final class Runbook {
         world.settle();
         // A lost node refuses to start, and its report needs a cluster that is up by then.
         FaultActions.down(world).toList().forEach(world::start);
+        FaultActions.down(world).toList().forEach(remedies::salvageStranded);
         world.writers.round();
         FencingChecks.check(world);
         // A node that has just returned may need a moment to report what it has.
