@@ -3,9 +3,13 @@ package io.quorate.cli.backup;
 import io.quorate.statemachine.cluster.metadata.ShardInfo.State;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.HandOverOps;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.ship.LogHistory;
@@ -34,7 +38,16 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
         }
     }
 
+    /** @throws AdminException {@code REFUSED} if a run of {@code shards split} does not end within the timeout */
     static ShardInventory read(ClusterCalls calls) {
+        List<ShardId> splitting =
+                Attempts.settled(calls.deadline(), "the end of a split", () -> splitting(calls), List::isEmpty);
+        if (!splitting.isEmpty()) {
+            throw new AdminException(
+                    "REFUSED",
+                    "the split of " + splitting
+                            + " is unfinished; let 'quorate shards split' finish or abort it, and repeat the backup");
+        }
         Map<String, Route> routes =
                 calls.onMetadata(ShardOps.ROUTES, AdminOperation.EMPTY).routes();
         List<Source> shards = new ArrayList<>();
@@ -58,7 +71,18 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
         return new ShardInventory(routes, shards, loading);
     }
 
-    /** Returns whether a split has stopped the shard's writes, and has not changed its route yet. */
+    private static List<ShardId> splitting(ClusterCalls calls) {
+        return calls.shards(calls.deadline()).stream()
+                .map(record -> record.descriptor().shard())
+                .filter(shard -> !shard.equals(ShardId.METADATA))
+                .filter(shard -> calls.onMetadata(HandOverOps.PLAN, new LogOps.Of(shard))
+                        .plan()
+                        .filter(plan -> plan.isSplit() && !plan.isDone())
+                        .isPresent())
+                .toList();
+    }
+
+    /** Returns whether a manual split has stopped the shard's writes, and has not changed its route yet. */
     boolean isBeingSplit(Source shard) {
         return shards.stream().anyMatch(shard::isBeingSplitInto);
     }

@@ -95,7 +95,8 @@ final class BackupCluster implements AutoCloseable {
 
     /** Runs a command, which waits while the hook handles each line of its progress. */
     CommandRun attempt(String line, Consumer<String> hook) {
-        String[] words = (line + " --timeout 60s --server " + servers()).split(" ");
+        String[] words =
+                (line + (line.contains("--timeout") ? "" : " --timeout 60s") + " --server " + servers()).split(" ");
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         PrintWriter watched = new PrintWriter(err, true) {

@@ -9,7 +9,9 @@ import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,32 @@ class BackupCommandsTest {
         }
         assertRestoresUsers(place, "left");
         assertRestoresUsers(directory.resolve("midway"), "whole");
+    }
+
+    @Test
+    void aBackupIsRefusedDuringTheSplitCommandAndFollowsOneThatFinishes() throws IOException {
+        Path place = directory.resolve("backups");
+        List<CommandRun> refused = new ArrayList<>();
+        try (BackupCluster old = new BackupCluster(directory.resolve("old"), 1)) {
+            old.run("shards create whole");
+            old.apply("routes: {users: {ranges: [{shard: whole}]}}");
+            old.run("kv put users ann 1");
+            old.run("kv put users zoe 2");
+            Consumer<String> duringSplit = line -> {
+                if (line.startsWith("changing the routes")) {
+                    refused.add(old.attempt("backup create --timeout 3s " + place, ignored -> {}));
+                }
+            };
+            old.attempt("backup create " + place, line -> {
+                if (line.startsWith("copying shard whole")) {
+                    old.attempt("shards split whole --at m --into left,right --yes", duringSplit);
+                    old.run("shards remove whole --yes");
+                }
+            });
+        }
+        assertThat(refused).extracting(CommandRun::status).containsExactly(ExitCode.REFUSED.status());
+        assertThat(refused.get(0).err()).contains("the split of [whole] is unfinished");
+        assertRestoresUsers(place, "left");
     }
 
     private static void handOver(BackupCluster cluster) {
