@@ -59,11 +59,21 @@ final class ChangeCursor {
         return true;
     }
 
+    /** Splits only an event that is larger than a chunk, and never its last piece, which has the id. */
     private boolean copy(List<Bytes> pieces, ByteArrayOutputStream chunk) {
+        long left = pieces.stream().mapToLong(Bytes::length).sum() - offset;
+        int room = CHUNK_BYTES - chunk.size();
+        if (left > room && chunk.size() > 0) {
+            return false;
+        }
+        long end = offset
+                + (left <= room
+                        ? left
+                        : Math.min(room, left - pieces.get(pieces.size() - 1).length()));
         long skip = offset;
         for (Bytes piece : pieces) {
             int from = (int) Math.min(skip, piece.length());
-            int length = Math.min(piece.length() - from, CHUNK_BYTES - chunk.size());
+            int length = (int) Math.min(piece.length() - from, end - offset);
             chunk.writeBytes(piece.slice(from, length).toArray());
             skip -= from;
             offset += length;

@@ -21,11 +21,11 @@ record ChangePage(ChangePosition after, ChangePosition end, List<Event> events) 
     private static final int OVERHEAD_BYTES = 256;
 
     private static final Bytes COMMA = Bytes.utf8(",");
-    private static final Bytes TAIL = Bytes.utf8("]}\n\n");
 
     record Change(Bytes key, Bytes json) {}
 
-    record Event(Lsn lsn, Bytes head, List<Change> changes) {
+    /** The id is in the tail, because some clients resume from an id even if its event broke off. */
+    record Event(Lsn lsn, Bytes head, List<Change> changes, Bytes tail) {
         /** Returns the text for a watcher of a prefix, in pieces; none if no key matches. */
         List<Bytes> pieces(Bytes prefix) {
             List<Bytes> pieces = new ArrayList<>();
@@ -36,7 +36,7 @@ record ChangePage(ChangePosition after, ChangePosition end, List<Event> events) 
                 }
             }
             if (!pieces.isEmpty()) {
-                pieces.add(TAIL);
+                pieces.add(tail);
             }
             return pieces;
         }
@@ -45,11 +45,12 @@ record ChangePage(ChangePosition after, ChangePosition end, List<Event> events) 
     static ChangePage of(ChangePosition after, ChangeReader.Page read, boolean isKv) {
         List<Event> events = new ArrayList<>();
         for (LogEntry entry : read.entries()) {
-            String head = "id: " + after.at(entry.lsn()) + "\ndata: {\"version\":" + entry.lsn() + ",\"changes\":[";
+            String head = "data: {\"version\":" + entry.lsn() + ",\"changes\":[";
             events.add(new Event(
                     entry.lsn(),
                     Bytes.utf8(head),
-                    isKv ? KeyChange.of(entry).stream().map(ChangePage::ofKey).toList() : List.of(ofCommand(entry))));
+                    isKv ? KeyChange.of(entry).stream().map(ChangePage::ofKey).toList() : List.of(ofCommand(entry)),
+                    Bytes.utf8("]}\nid: " + after.at(entry.lsn()) + "\n\n")));
         }
         return new ChangePage(after, read.end(), events);
     }

@@ -54,11 +54,11 @@ class ChangeCursorTest {
         }
 
         assertThat(text.toString().replace(LARGE, "LARGE")).isEqualTo("""
-                id: 1.00000000-0000-0001-0000-000000000002
                 data: {"version":1,"changes":[{"type":"put","key":"a\\n","valueBase64":"/w=="}]}
+                id: 1.00000000-0000-0001-0000-000000000002
 
-                id: 3.00000000-0000-0001-0000-000000000002
                 data: {"version":3,"changes":[{"type":"put","key":"a1","value":"LARGE"},{"type":"delete","key":"a2"}]}
+                id: 3.00000000-0000-0001-0000-000000000002
 
                 """);
     }
@@ -74,5 +74,22 @@ class ChangeCursorTest {
 
         assertThat(chunk.size()).isZero();
         assertThat(cursor.position().lsn()).isEqualTo(new Lsn(9));
+    }
+
+    @Test
+    void noChunkEndsBetweenAnIdAndTheEndOfItsEvent() {
+        for (int size = ChangeCursor.CHUNK_BYTES - 150; size < ChangeCursor.CHUNK_BYTES; size++) {
+            LogEntry entry =
+                    new LogEntry(new Lsn(1), 1, 1, LogRecord.sessionless(EntryKind.USER, Bytes.utf8("x".repeat(size))));
+            ChangePage page = ChangePage.of(START, new ChangeReader.Page(List.of(entry), START.at(entry.lsn())), false);
+            ChangeCursor cursor = new ChangeCursor(START, Bytes.EMPTY, 1);
+            for (int round = 0; round < 2; round++) {
+                ByteArrayOutputStream chunk = new ByteArrayOutputStream();
+                cursor.take(page, chunk);
+                String text = chunk.toString(StandardCharsets.UTF_8);
+                assertThat(text.contains("id:")).isEqualTo(text.endsWith("\n\n"));
+            }
+            assertThat(cursor.isDone()).isTrue();
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
@@ -23,11 +24,12 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The limits of idempotency keys, with room for four. */
+/** The formats and limits of idempotency keys, with room for four. */
 class StoredAnswersTest {
     private static final long TEN_MINUTES = 600_000;
     private static final long DAY = 86_400_000;
@@ -106,5 +108,22 @@ class StoredAnswersTest {
 
         append("", 2 * DAY, 0);
         assertThat(rows()).singleElement().asString().endsWith("0000000000000000");
+    }
+
+    @Test
+    void aKeyFollowsTheFenceInARecord() {
+        LogRecord plain = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("k"));
+        IdempotencyKey key = new IdempotencyKey("a");
+        FencingToken token = new FencingToken(new UUID(1, 2), 3, 4);
+        LogRecord both = LogRecord.decode(plain.fencedBy(token).keyedBy(key).encoded(), 0);
+
+        assertThat(HexFormat.of().formatHex(plain.keyedBy(key).encoded().toArray()))
+                .matches("00000031.{8}010000040{40}ca978112ca1bbdcafac231b39a23dc4d6b");
+        assertThat(HexFormat.of().formatHex(both.encoded().toArray()))
+                .matches("0000004d.{8}010000050{40}.{56}ca978112ca1bbdcafac231b39a23dc4d6b");
+        assertThat(both).isEqualTo(plain.keyedBy(key).fencedBy(token));
+        assertThat(both.fence()).contains(token);
+        assertThat(both.keyDigest()).contains(key.digest());
+        assertThat(both.payload()).isEqualTo(plain.payload());
     }
 }

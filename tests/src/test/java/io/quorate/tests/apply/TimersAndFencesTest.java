@@ -398,21 +398,6 @@ class TimersAndFencesTest {
     }
 
     @Test
-    void aKeyFollowsTheFenceInARecord() {
-        IdempotencyKey key = new IdempotencyKey("a");
-        FencingToken token = new FencingToken(GROUP, 3, 4);
-        LogRecord both = LogRecord.decode(user(KEY).fencedBy(token).keyedBy(key).encoded(), 0);
-
-        assertThat(hex(user(KEY).keyedBy(key).encoded()))
-                .matches("00000031.{8}010000040{40}ca978112ca1bbdcafac231b39a23dc4d6b");
-        assertThat(hex(both.encoded())).matches("0000004d.{8}010000050{40}.{56}ca978112ca1bbdcafac231b39a23dc4d6b");
-        assertThat(both).isEqualTo(user(KEY).keyedBy(key).fencedBy(token));
-        assertThat(both.fence()).contains(token);
-        assertThat(both.keyDigest()).contains(key.digest());
-        assertThat(both.payload()).isEqualTo(KEY);
-    }
-
-    @Test
     void aRepeatGetsTheFirstAnswerInTheSameBatchAndAfterARecovery() {
         Replica replica = kv();
         LogRecord failing =
@@ -452,6 +437,20 @@ class TimersAndFencesTest {
         standby.commit(LogRecord.sessionless(EntryKind.PROMOTE, FollowedLog.promotion(new UUID(3, 4), false)));
 
         assertThat(standby.commit(records)).isEqualTo(first);
+    }
+
+    @Test
+    void oneBatchRepeatsOnlyAMebibyteOfResults() {
+        Replica replica = kv();
+        replica.commit(KvCommand.put(KEY, Bytes.wrap(new byte[600 << 10])));
+        LogRecord failing = keyed("a", KvCommand.transaction().ifAbsent(KEY).build());
+        AppendOutcome first = replica.commit(failing);
+
+        List<AppendOutcome> repeats = replica.commit(List.of(failing, failing, failing));
+
+        assertThat(repeats).startsWith(first, first);
+        assertThat(((Rejected) repeats.get(2)).reason()).isEqualTo(RejectReason.SESSION_FULL);
+        assertThat(replica.commit(failing)).isEqualTo(first);
     }
 
     private static void assertStale(Replica replica, FencingToken token) {

@@ -38,6 +38,9 @@ import java.util.function.Predicate;
 public final class BatchSequencer {
     private static final UUID NO_GROUP = new UUID(0, 0);
 
+    /** Each repeat holds a copy of its first result, which no session counts. The last one of a batch may exceed this limit. */
+    private static final long MAX_REPEATED_BYTES = 1 << 20;
+
     private final WriterSessions sessions;
     private final AgreedVersions versions;
     private final Slots slots;
@@ -46,6 +49,7 @@ public final class BatchSequencer {
     private Set<Lsn> skippedByPrimary = Set.of();
     private Predicate<Bytes> pendingTimers = timer -> false;
     private Function<LogRecord, Optional<AppendOutcome>> keyedAnswers = record -> Optional.empty();
+    private long repeatedBytes;
     private long applied;
     /** Invariant: never goes back. */
     private long clusterTimeMillis;
@@ -112,6 +116,7 @@ public final class BatchSequencer {
             clusterTimeMillis = Math.max(clusterTimeMillis, batch.clusterTimeMillis());
             sessions.expire(clusterTimeMillis);
         }
+        repeatedBytes = 0;
         List<AppendOutcome> outcomes = new ArrayList<>(batch.records().size());
         for (LogRecord record : batch.records()) {
             outcomes.add(apply(record, epoch, application, placed));
@@ -148,9 +153,21 @@ public final class BatchSequencer {
         }
         Optional<AppendOutcome> known = sessions.admit(record, clusterTimeMillis);
         if (known.isEmpty() && record.isConditional()) { // A retry keeps its answer after the epoch has ended.
-            known = keyedAnswers.apply(record).or(() -> unmetCondition(record, epoch));
+            known = keyedAnswers.apply(record).map(this::limitRepeats).or(() -> unmetCondition(record, epoch));
         }
         return known.isPresent() ? known.get() : applyNew(record, epoch, application, placed);
+    }
+
+    private AppendOutcome limitRepeats(AppendOutcome answer) {
+        if (answer instanceof Committed first) {
+            if (repeatedBytes >= MAX_REPEATED_BYTES) {
+                return new Rejected(
+                        RejectReason.SESSION_FULL,
+                        "the repeats in one batch already have " + repeatedBytes + " bytes of results; try again");
+            }
+            repeatedBytes += first.result().value().length();
+        }
+        return answer;
     }
 
     private Optional<AppendOutcome> unmetCondition(LogRecord record, long epoch) {
