@@ -19,9 +19,17 @@ import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.route.Router;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.store.Keyspace;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.Compression;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShipRequest;
+import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,5 +200,26 @@ class ShardRolesTest {
             });
             run("my-operator", 1, "standby promote my-" + shard + " --yes");
         });
+    }
+
+    @Test
+    void aShippedStateCannotBringSlots() {
+        run("operator", 1, "standby create my-copy --replicas 1");
+        ShippedState part = new ShippedState(
+                new ShippedState.Copy(1, LogHistory.of(new UUID(1, 1)), new Lsn(1), 0, 0),
+                0,
+                false,
+                false,
+                new ShippedState.Range(Keyspace.SYSTEM.ordinal(), Bytes.EMPTY, Optional.empty()),
+                List.of(new ShippedState.Row(Bytes.utf8("slots"), KEY)));
+        ShipRequest request = new ShipRequest(
+                new ShardId("my-copy"),
+                0,
+                Lsn.ZERO,
+                LogRecord.sessionless(EntryKind.STATE, part.encode(Compression.LZ4)));
+
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
+                        node.standbys().orElseThrow().take(request).join().message())
+                .contains("must not contain slots"));
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.server.http;
 
-import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.concurrent.Completions;
 import java.io.IOException;
 import java.time.Duration;
@@ -164,7 +163,7 @@ final class Dispatcher {
         if (lane.carriesData() || lane == Lane.ADMIN) {
             accepted.requireServing();
         }
-        boolean confirms = lane == Lane.ADMIN && !call.caller().hasOnAnyShard(AccessRole.OPERATOR);
+        boolean confirms = lane == Lane.ADMIN && !RequestGuard.actsAsOperator(call);
         CompletableFuture<Void> admitted = admit(exchange, call, confirms ? Lane.CONFIRMATIONS : lane);
         CompletableFuture<Void> received =
                 lane.reachesCluster() ? admitted.thenCompose(ready -> call.readBody()) : admitted;

@@ -47,6 +47,19 @@ final class RequestGuard {
         call.route().role().filter(role -> !admitsForNow(call, role)).ifPresent(role -> require(call, role));
     }
 
+    /** Returns whether an admitted call is an operator's. The operator of one shard may be only a writer of the shard in the path. */
+    static boolean actsAsOperator(HttpCall call) {
+        Caller caller = call.caller();
+        return caller.has(AccessRole.OPERATOR)
+                || caller.hasOnAnyShard(AccessRole.OPERATOR)
+                        && (RouteScope.of(call.route()) != RouteScope.PATH
+                                || caller.has(AccessRole.OPERATOR, shardInPath(call)));
+    }
+
+    private static ShardId shardInPath(HttpCall call) {
+        return HttpProblem.validated(() -> new ShardId(call.text("shard").orElseThrow()));
+    }
+
     private static boolean admitsForNow(HttpCall call, AccessRole role) {
         return call.caller().has(role)
                 || RouteScope.of(call.route()) == RouteScope.BODY
@@ -65,11 +78,7 @@ final class RequestGuard {
         if (caller.shards().equals(ShardRoles.NONE) || RouteScope.of(call.route()) != RouteScope.PATH) {
             throw denial(caller, access().deny(caller, role, call.describe()));
         }
-        require(
-                call,
-                caller,
-                role,
-                HttpProblem.validated(() -> new ShardId(call.text("shard").orElseThrow())));
+        require(call, caller, role, shardInPath(call));
     }
 
     void require(HttpCall call, Caller caller, AccessRole role, ShardId shard) {

@@ -118,6 +118,24 @@ public final class StateCopy {
         return Keyspace.values()[number];
     }
 
+    /**
+     * Refuses the rows that every release leaves out of a copy. A copied slot would make this node ship to its target, with rights that the
+     * sender may lack.
+     *
+     * @throws CorruptFormatException if the part has such a row, or an unknown keyspace
+     */
+    public static void checkReceived(ShippedState part) {
+        if (keyspaceOf(part) == Keyspace.SYSTEM
+                && part.rows().stream()
+                        .map(Row::key)
+                        .anyMatch(key -> isOwn(Keyspace.SYSTEM, key)
+                                || key.equals(StoredSlots.KEY)
+                                || StoredObjects.isKey(key))) {
+            throw new CorruptFormatException(
+                    "a copied state must not contain slots, striped files or a standby's own record");
+        }
+    }
+
     private static void replace(ShippedState part, StateStore store, StateBatch into) {
         Keyspace keyspace = keyspaceOf(part);
         if (part.appends()) {

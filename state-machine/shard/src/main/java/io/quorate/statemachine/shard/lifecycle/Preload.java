@@ -6,6 +6,7 @@ import io.quorate.statemachine.replica.EntryJournal;
 import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
@@ -23,6 +24,7 @@ import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShipAnswer;
+import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -90,6 +92,9 @@ final class Preload {
     }
 
     private AppendOutcome apply(LogRecord record) {
+        if (record.kind() == EntryKind.STATE) {
+            StateCopy.checkReceived(ShippedState.decode(record.payload()));
+        }
         EntryBatch batch = new EntryBatch(descriptor.cluster(), descriptor.generation(), 0, List.of(record));
         AppendOutcome outcome = replica.apply(FirstState.TERM, ++index, batch).get(0);
         replica.commit();

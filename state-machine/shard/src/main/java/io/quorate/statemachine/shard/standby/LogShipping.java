@@ -265,7 +265,7 @@ public final class LogShipping implements ShardShipping {
             }
             if (record.kind() == EntryKind.STATE) {
                 ShippedState part = ShippedState.decode(record.payload());
-                StateCopy.keyspaceOf(part);
+                StateCopy.checkReceived(part);
                 return objectionOfEpoch(request, part.copy().history(), false);
             }
         } catch (CorruptFormatException e) {
