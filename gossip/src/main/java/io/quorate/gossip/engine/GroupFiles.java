@@ -61,7 +61,7 @@ record GroupFiles(Path root, UUID group) {
         try {
             return ReplicaFile.read(left());
         } catch (IOException e) {
-            if (!DiskErrors.isDamage(e)) {
+            if (!DiskErrors.isPermanentDamage(e)) {
                 throw e;
             }
             return Optional.empty();

@@ -95,7 +95,8 @@ record ReplicaFile(Origin self, ReplicaSet replicas, Map<Origin, String> address
         }
         return Decoder.decode("the file of a gossip replica", bytes.slice(Integer.BYTES, length), in -> {
             if (in.u8() != VERSION) {
-                throw in.corrupt("it is not of version " + VERSION + "; was it written by a newer build?");
+                throw CorruptFormatException.ofUnknownVersion(
+                        "it is not of version " + VERSION + "; was it written by a newer build?");
             }
             return new ReplicaFile(
                     Origin.readFrom(in),

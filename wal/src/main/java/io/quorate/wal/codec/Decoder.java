@@ -71,7 +71,8 @@ public final class Decoder {
     public Decoder version(int known) {
         int version = u8();
         if (version != known) {
-            throw new CorruptFormatException(what + " of unknown version " + version + "; this build knows " + known);
+            throw CorruptFormatException.ofUnknownVersion(
+                    what + " of unknown version " + version + "; this build knows " + known);
         }
         return this;
     }

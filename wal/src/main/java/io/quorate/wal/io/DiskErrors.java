@@ -34,13 +34,22 @@ public final class DiskErrors {
 
     /** Returns whether stored bytes are wrong, missing or unreadable. A newer format, a lack of resources and a failed write do not count. */
     public static boolean isDamage(Throwable failure) {
+        return isDamage(failure, true);
+    }
+
+    /** The same without failed reads, which may succeed later. A step that a restart does not undo needs this certainty. */
+    public static boolean isPermanentDamage(Throwable failure) {
+        return isDamage(failure, false);
+    }
+
+    private static boolean isDamage(Throwable failure, boolean countsFailedReads) {
         boolean damage = false;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof UnsupportedVersionException || cause instanceof DurabilityException) {
                 return false;
             }
             damage |= cause instanceof CorruptFormatException
-                    || String.valueOf(cause.getMessage()).contains("Input/output error");
+                    || countsFailedReads && String.valueOf(cause.getMessage()).contains("Input/output error");
         }
         return damage;
     }

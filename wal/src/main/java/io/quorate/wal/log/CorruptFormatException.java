@@ -16,4 +16,9 @@ public final class CorruptFormatException extends RuntimeException {
     public CorruptFormatException(String message, Throwable cause) {
         super(message, cause);
     }
+
+    /** Returns one for bytes that are intact, but that only another build understands. A node does not treat that as damage. */
+    public static CorruptFormatException ofUnknownVersion(String message) {
+        return new CorruptFormatException(message, new UnsupportedVersionException(message));
+    }
 }

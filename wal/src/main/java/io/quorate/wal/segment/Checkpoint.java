@@ -32,6 +32,11 @@ final class Checkpoint {
         } catch (NoSuchFileException none) {
             return 0;
         }
+        if (bytes.intAt(0) == MAGIC
+                && bytes.intAt(16) == bytes.crc32c(0, 16)
+                && bytes.intAt(4) != VERSION_AND_RESERVED) {
+            throw new IOException(directory.pathOf(NAME) + " is of a newer version");
+        }
         if (bytes.intAt(0) != MAGIC
                 || bytes.intAt(16) != bytes.crc32c(0, 16)
                 || bytes.intAt(4) != VERSION_AND_RESERVED

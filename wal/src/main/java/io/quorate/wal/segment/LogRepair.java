@@ -222,7 +222,7 @@ public final class LogRepair {
             Checkpoint.read(directory);
             return false;
         } catch (IOException e) {
-            if (!DiskErrors.isDamage(e)) {
+            if (!DiskErrors.isPermanentDamage(e)) {
                 throw e;
             }
             directory.delete(Checkpoint.NAME);

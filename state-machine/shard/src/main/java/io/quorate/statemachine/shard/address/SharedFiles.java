@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.address;
 
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +30,9 @@ public final class SharedFiles {
     }
 
     private static void drop(Path file, DataDirectoryException damage) throws IOException {
+        if (!DiskErrors.isPermanentDamage(damage)) {
+            throw damage;
+        }
         log.warn(
                 "{} is damaged, and will be learned again from the other nodes: {}",
                 file,

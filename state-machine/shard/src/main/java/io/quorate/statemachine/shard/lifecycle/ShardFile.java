@@ -12,9 +12,11 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.UnsupportedVersionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -145,8 +147,9 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
                 try {
                     found.add(read(entry));
                 } catch (CorruptFormatException e) {
-                    if (NEWER.matcher(Files.readString(entry, StandardCharsets.ISO_8859_1))
-                            .lookingAt()) {
+                    if (!DiskErrors.isDamage(e)
+                            || NEWER.matcher(Files.readString(entry, StandardCharsets.ISO_8859_1))
+                                    .lookingAt()) {
                         throw e;
                     }
                     String name = entry.getFileName().toString();
@@ -173,7 +176,9 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
         try {
             return decode(JSON.readTree(body));
         } catch (JsonProcessingException | IllegalArgumentException e) {
-            throw new CorruptFormatException(file + " cannot be understood: " + e.getMessage(), e);
+            throw new CorruptFormatException(
+                    file + " cannot be understood: " + e.getMessage(),
+                    new UnsupportedVersionException("the file is intact").initCause(e));
         }
     }
 

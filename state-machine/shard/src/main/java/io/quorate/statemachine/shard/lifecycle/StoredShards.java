@@ -67,7 +67,7 @@ record StoredShards(
         try {
             engines.of(shard);
         } catch (IOException e) {
-            if (hasSharedLog(shard) && DiskErrors.isDamage(e)) {
+            if (hasSharedLog(shard) && DiskErrors.isPermanentDamage(e)) {
                 String name = shard.consensus().engine();
                 loseTombstones(name);
                 for (ShardFile file : filesOf(name)) {

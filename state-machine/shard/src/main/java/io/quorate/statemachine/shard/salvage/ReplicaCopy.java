@@ -126,7 +126,7 @@ public final class ReplicaCopy {
                 replay(staging, witness);
             } while (again);
         } catch (IOException | RuntimeException e) {
-            if (!damaged && !DiskErrors.isDamage(e)) {
+            if (DiskErrors.isDiskFull(e) || !damaged && !DiskErrors.isDamage(e)) {
                 throw e;
             }
             unread = String.valueOf(e.getMessage());

@@ -9,6 +9,7 @@ import io.quorate.statemachine.host.ShardShipping.Receiver;
 import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -160,5 +161,18 @@ class FactExchangeTest {
 
         Files.writeString(directory.resolve(FactStore.FILE), "damaged");
         assertThatThrownBy(again::load).hasMessageContainingAll("FACTS", "checksum", "Delete it");
+    }
+
+    @Test
+    void damagedFactsAreDroppedButThoseOfANewerBuildAreRefused() throws IOException {
+        Path file = directory.resolve(FactStore.FILE);
+        byte[] newer = new Encoder().u8(99).checksum().toBytes().toArray();
+        Files.write(file, newer);
+        assertThatThrownBy(() -> SharedFiles.dropDamaged(directory, A)).hasMessageContaining("version 99");
+
+        newer[0] ^= 1;
+        Files.write(file, newer);
+        SharedFiles.dropDamaged(directory, A);
+        assertThat(file).doesNotExist();
     }
 }

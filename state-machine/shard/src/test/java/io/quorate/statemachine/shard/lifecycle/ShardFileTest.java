@@ -184,4 +184,12 @@ class ShardFileTest {
                 .hasMessageContaining(path().toString())
                 .hasMessageContaining("newer version");
     }
+
+    @Test
+    void anIntactFileWithAnUnknownRoleIsNotTakenForDamage() throws IOException {
+        String body = new String(written(), StandardCharsets.UTF_8).split("\n", 2)[1];
+        Files.write(path(), withRightChecksum(body.replace("VOTER", "KING")));
+        assertThatThrownBy(() -> ShardFile.readAll(path().getParent(), (shard, damage) -> {}))
+                .hasMessageContaining("KING");
+    }
 }

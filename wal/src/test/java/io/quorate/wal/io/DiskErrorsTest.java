@@ -1,0 +1,17 @@
+package io.quorate.wal.io;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class DiskErrorsTest {
+    @Test
+    void aFailedReadIsNotPermanentDamage() {
+        IOException read = new IOException("the log cannot be used", new IOException("Input/output error"));
+        assertThat(DiskErrors.isDamage(read)).isTrue();
+        assertThat(DiskErrors.isPermanentDamage(read)).isFalse();
+        assertThat(DiskErrors.isPermanentDamage(DiskErrors.damage("a wrong checksum")))
+                .isTrue();
+    }
+}
