@@ -131,17 +131,20 @@ class DiskSpaceCommandTest {
         ok("shards create witnessed --nodes n1,n3");
         ok("peers add witnessed " + nodes.address(2) + " --role witness");
         ok("shards create read --nodes n1 --consensus paxos");
-        ok("peers add read " + nodes.address(2) + " --role observer");
+        ok("peers add read " + nodes.address(2));
         ok("slots create read away");
         ok("slots create read limited --max-bytes 1000000");
         fill(2);
         nodes.stop(3);
 
+        ok("leader transfer read n1");
+        assertThat(run("peers remove read n1").err()).contains("DISK_FULL", "no writes without n1");
         writeUntilRefused("witnessed", "peers remove");
         writeUntilRefused("read", "slot 'away'");
         assertThat(run("status --json").out()).contains("log_retained", "slot_invalidated", "slot 'limited'");
         assertThat(run("log tail read --slot limited").err()).contains("invalidated");
 
+        ok("kv delete read large");
         ok("peers remove witnessed n3");
         ok("slots drop read away --yes");
         ok("kv put read apple 3");

@@ -201,7 +201,8 @@ final class ReplicaLoop {
                 writes.expire(keys.applied().get(core.writer()), now);
                 collecting = collecting && keys.collect(core.stable());
                 space.tick();
-                if (refusal().isEmpty() && parts.store().diskFull().isEmpty()) {
+                if (refusal().isEmpty()
+                        && parts.store().diskFull().or(space::crowded).isEmpty()) {
                     writes.repair(keys);
                 }
                 disk.tick(now);
@@ -341,7 +342,7 @@ final class ReplicaLoop {
                 .or(handover::refusal)
                 .or(() -> disk.stall(System.nanoTime()))
                 .map(why -> new Rejected(RejectReason.UNAVAILABLE, name + ": " + why))
-                .or(() -> disk.diskFull().or(space::crowded).map(why -> new Rejected(RejectReason.DISK_FULL, why)));
+                .or(() -> disk.diskFull().map(why -> new Rejected(RejectReason.DISK_FULL, why)));
     }
 
     private void perform() {

@@ -54,9 +54,9 @@ final class SpaceLimits {
         return crowded;
     }
 
-    /** Returns why these commands of a client must stay out of the disk's reserve. */
+    /** Returns why these commands of a client find no room. */
     Optional<String> objectionTo(List<Bytes> commands) {
-        return store.diskFull().filter(full -> !mayDelete(commands, MergeCommand::decode));
+        return store.diskFull().or(this::crowded).filter(full -> !mayDelete(commands, MergeCommand::decode));
     }
 
     boolean admits(WriteBatch batch) {

@@ -108,4 +108,9 @@ final class FakeNode implements ReplicaStore, ReplicaStore.View, PeerTransport {
     public boolean isCrowdedBy(long retainedBytes) {
         return crowded;
     }
+
+    @Override
+    public boolean takesDeletions() {
+        return true;
+    }
 }

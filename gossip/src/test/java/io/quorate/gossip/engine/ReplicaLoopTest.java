@@ -286,6 +286,8 @@ class ReplicaLoopTest {
         loop.checkpointed(FIRST_OF_A);
         Awaitility.await().until(() -> loop.published().progress().problem().isPresent());
         assertRejected(put(), RejectReason.DISK_FULL, "of log for c");
+        Bytes delete = new MergeCommand.Delete(Bytes.utf8("key"), Optional.empty()).encode();
+        assertThat(write(List.of(delete), WriteConcern.ONE).join()).isInstanceOf(Committed.class);
 
         loop.configure(WITHOUT_C).join();
         Awaitility.await().until(() -> put().join() instanceof Committed);

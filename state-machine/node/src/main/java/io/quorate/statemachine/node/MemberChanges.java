@@ -438,6 +438,7 @@ final class MemberChanges {
                     voters -> !voters.areSettling());
         }
         remaining.checkQuorum();
+        remaining.checkRoom(calls, leader, leaving);
         if (leaving.role() == Role.VOTER
                 && remaining.needOthers()
                 && RemainingVoters.look(calls, shard, leader, List.of(leaving)).areQuorum()) {

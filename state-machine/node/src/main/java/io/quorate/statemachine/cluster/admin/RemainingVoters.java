@@ -6,6 +6,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.quorum.VoterSets;
 import io.quorate.wal.log.LogStatus;
@@ -26,7 +27,11 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
     private static final String BEHIND = " entries behind";
 
     /** @param trouble why it does not count; empty if it is well */
-    record Voter(Peer peer, long appliedIndex, Optional<String> trouble) {}
+    record Voter(Peer peer, long appliedIndex, Optional<String> trouble, boolean hasRoom) {
+        Voter(Peer peer, long appliedIndex, Optional<String> trouble) {
+            this(peer, appliedIndex, trouble, true);
+        }
+    }
 
     public RemainingVoters {
         voters = List.copyOf(voters);
@@ -50,7 +55,13 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
         long applied = replica.map(ReplicaStatus::appliedIndex).orElse(-1L);
         Optional<String> trouble =
                 replica.isEmpty() ? Optional.of("does not answer") : trouble(replica.get(), committed - applied);
-        return new Voter(peer, applied, trouble);
+        return new Voter(
+                peer,
+                applied,
+                trouble,
+                replica.flatMap(ReplicaStatus::problem)
+                        .filter(DiskGuard::isMessage)
+                        .isEmpty());
     }
 
     /** Who has a problem does not count: whether it still logs is not known, and it may not come back by itself. Below its disk reserve, it logs. */
@@ -82,6 +93,21 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
                                         .isEmpty())
                                 .count()
                         >= needed();
+    }
+
+    private boolean canTakeWrites() {
+        return well().stream().anyMatch(voter -> voter.hasRoom() && voter.peer().role() == Role.VOTER);
+    }
+
+    /** @throws AdminException {@code QUORUM_WOULD_BE_LOST} if only the leaving voter has the disk space to lead */
+    public void checkRoom(ClusterCalls calls, ReplicaStatus leader, Peer leaving) {
+        if (!canTakeWrites() && look(calls, shard, leader, List.of(leaving)).canTakeWrites()) {
+            throw new AdminException(
+                    TOO_FEW,
+                    "the other voters of shard " + shard
+                            + " are below their disk reserve (DISK_FULL), so it would take no writes without "
+                            + leaving.id().node() + "; free space or add a voter first");
+        }
     }
 
     public boolean areQuorum() {
@@ -128,7 +154,7 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
     public Peer heir() {
         return well().stream()
                 .filter(voter -> voter.peer().role().holdsData())
-                .max(Comparator.comparingLong(Voter::appliedIndex))
+                .max(Comparator.comparing(Voter::hasRoom).thenComparingLong(Voter::appliedIndex))
                 .map(Voter::peer)
                 .orElseThrow(() -> new AdminException(
                         "BEHIND", "no voter that stays can lead shard " + shard + " now: " + troubles()));

@@ -19,7 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Stops a shard's writes while the log that slots or a witness retain {@linkplain DiskGuard#isCrowdedBy crowds} the disk of any member.
+ * Stops a shard's writes while the log that slots or a witness retain {@linkplain DiskGuard#isCrowdedBy crowds} the disk of the leader,
+ * of a witness, or of a voter that the majority needs.
  * No reader loses its position, and the other shards keep their room. The leader asks the members after every few megabytes of writes, and
  * each second while it refuses. A member that does not answer sets no limit. Thread-safe.
  */
@@ -32,6 +33,7 @@ public final class RetentionLimit {
     private final AtomicLong uncheckedBytes = new AtomicLong();
     private final Set<PeerId> asking = ConcurrentHashMap.newKeySet();
     private final Map<PeerId, String> crowded = new ConcurrentHashMap<>();
+    private final Set<PeerId> silent = ConcurrentHashMap.newKeySet();
 
     /** @param retainedBytes measures what this replica retains on its own disk */
     public RetentionLimit(ShardContext shard, LongSupplier retainedBytes) {
@@ -47,9 +49,22 @@ public final class RetentionLimit {
 
     /** Returns why this replica refuses writes if it leads. */
     public Optional<String> problem() {
-        return crowded.isEmpty()
+        return crowded.isEmpty() || canDoWithoutCrowded()
                 ? Optional.empty()
                 : crowded.values().stream().sorted().findFirst();
+    }
+
+    private boolean canDoWithoutCrowded() {
+        List<Peer> voters = shard.group().peers().stream()
+                .filter(member -> member.role().votes())
+                .toList();
+        long withRoom = voters.stream()
+                .map(Peer::id)
+                .filter(voter -> !crowded.containsKey(voter) && !silent.contains(voter))
+                .count();
+        return withRoom > voters.size() / 2
+                && !crowded.containsKey(shard.node().self())
+                && voters.stream().noneMatch(voter -> voter.role() == Role.WITNESS && crowded.containsKey(voter.id()));
     }
 
     Optional<Rejected> refusal() {
@@ -75,9 +90,10 @@ public final class RetentionLimit {
     private void check() {
         boolean retains = retainedBytes.getAsLong() > DiskGuard.MIN_RETAINED_BYTES;
         List<Peer> holders = shard.group().peers().stream()
-                .filter(member -> retains || member.role() == Role.WITNESS)
+                .filter(member -> retains && member.role().votes() || member.role() == Role.WITNESS)
                 .toList();
         crowded.keySet().retainAll(holders.stream().map(Peer::id).toList());
+        silent.retainAll(holders.stream().map(Peer::id).toList());
         for (Peer member : holders) {
             if (member.id().equals(shard.node().self())) {
                 note(member, excessBytes());
@@ -86,6 +102,11 @@ public final class RetentionLimit {
                         .peers()
                         .excessBytes(member, shard.descriptor().groupId())
                         .whenComplete((bytes, silence) -> {
+                            if (silence == null) {
+                                silent.remove(member.id());
+                            } else {
+                                silent.add(member.id());
+                            }
                             note(member, silence == null ? bytes : 0);
                             asking.remove(member.id());
                         });

@@ -143,7 +143,7 @@ public final class ShardAppends {
                                 .or(this::following)
                                 .or(this::belowOwnStateLevel)
                                 .or(lease::refusal)
-                                .or(retention::refusal)
+                                .or(() -> retention.refusal().filter(limit -> !new ReserveUse(shard).admits(records)))
                                 .or(() -> backPressure));
     }
 
