@@ -65,6 +65,12 @@ public final class BackupCreation {
                 .filter(inventory::isBeingSplit)
                 .forEach(shard ->
                         report.warn("shard " + shard.name() + " is being split; a restore returns to before that"));
+        inventory.shards().stream()
+                .filter(Source::restoring)
+                .forEach(
+                        shard -> report.lacks(
+                                "shard " + shard.name()
+                                        + " may lack routes, settings or striped files, because its restore is unfinished; repeat 'quorate backup restore'"));
         List<SavedShard> shards = inventory.shards().stream()
                 .map(shard -> saved.get(shard).withStandby(inventory.restoresAsStandby(shard)))
                 .toList();

@@ -89,13 +89,11 @@ public final class BackupRestore {
             settings.restoreRoutes();
             settings.restoreFailover();
             UUID group = existing.get(ShardId.METADATA).descriptor().chunkGroupId();
-            calls.onMetadata(BackupOps.MARK, new Mark(ShardId.METADATA, id, group, Stage.CONFIGURED, 0));
+            calls.onMetadata(BackupOps.MARK, new Mark(ShardId.METADATA, id, group, Stage.FINISHED, 0));
         }
         for (RestoredShard shard : shards) {
             shard.configure();
-            if (scope.files()) {
-                shard.restoreFiles();
-            }
+            shard.finish(scope.files());
         }
         return chosen;
     }

@@ -94,7 +94,7 @@ final class RestoredShard {
             report.warn("shard " + name
                     + " was restored earlier, and keeps what was written since; remove it to restore it again");
         }
-        return needsFiles || mark.stage() != Stage.CONFIGURED;
+        return needsFiles || mark.stage() != Stage.FINISHED;
     }
 
     /** Another command may have created the shard between the mark and the reservation. */
@@ -219,7 +219,7 @@ final class RestoredShard {
 
     /** Restores the witness, the observers and the tiering policy. */
     void configure() throws IOException {
-        if (mark.stage() == Stage.CONFIGURED) {
+        if (mark.stage() != Stage.OPEN) {
             return;
         }
         addMembers(Role.WITNESS);
@@ -271,12 +271,14 @@ final class RestoredShard {
         return fitted;
     }
 
-    void restoreFiles() throws IOException {
+    void finish(boolean withFiles) throws IOException {
         List<SavedFile> files =
                 saved.files().subList(mark.files(), saved.files().size());
-        if (files.isEmpty()) {
+        if (files.isEmpty() || !withFiles) {
+            store(mark.at(Stage.FINISHED));
             return;
         }
+        store(mark.at(Stage.CONFIGURED)); // An earlier run may have finished without the files.
         if (admin.typed().leader(name).isStandby()) {
             report.lacks("standby " + name + " cannot take its striped files; promote it, and repeat this command");
             return;
@@ -293,5 +295,6 @@ final class RestoredShard {
                 store(mark.withNextFile());
             }
         }
+        store(mark.at(Stage.FINISHED));
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.cli.backup;
 import io.quorate.statemachine.cluster.metadata.ShardInfo.State;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -16,7 +17,9 @@ import io.quorate.wal.ship.LogHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * The routes of a cluster, and the shards that a backup must hold.
@@ -28,13 +31,14 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
      * A shard in its current role. Its copy is outdated once any of this changes: the half of a split that was copied as a standby may lack
      * keys that the route now sends to it.
      */
-    record Source(ShardId name, UUID group, boolean standby, LogHistory history, List<String> routes) {
+    record Source(
+            ShardId name, UUID group, boolean standby, LogHistory history, List<String> routes, boolean restoring) {
         private boolean isBeingSplitInto(Source half) {
             return standby
                     && !routes.isEmpty()
                     && half.routes.isEmpty()
                     && history.life() > 0
-                    && (history.equals(half.history) || history.isContinuedBy(half.history));
+                    && (half.standby && history.equals(half.history) || history.isContinuedBy(half.history));
         }
     }
 
@@ -50,6 +54,10 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
         }
         Map<String, Route> routes =
                 calls.onMetadata(ShardOps.ROUTES, AdminOperation.EMPTY).routes();
+        Set<UUID> restoring = calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks().stream()
+                .filter(mark -> mark.stage() != BackupOps.Stage.FINISHED)
+                .map(BackupOps.Mark::group)
+                .collect(Collectors.toSet());
         List<Source> shards = new ArrayList<>();
         List<ShardId> loading = new ArrayList<>();
         for (ShardRecord record : calls.shards(calls.deadline())) {
@@ -65,7 +73,13 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
             } else if (!name.equals(ShardId.METADATA) && record.state() != State.REMOVING && !replaced) {
                 ReplicaStatus status = calls.awaitLeaderOrMaster(name, calls.deadline());
                 LogHistory history = status.history().map(LogHistory::decode).orElse(LogHistory.NONE);
-                shards.add(new Source(name, record.descriptor().groupId(), status.isStandby(), history, routed));
+                shards.add(new Source(
+                        name,
+                        record.descriptor().groupId(),
+                        status.isStandby(),
+                        history,
+                        routed,
+                        restoring.contains(record.descriptor().chunkGroupId())));
             }
         }
         return new ShardInventory(routes, shards, loading);
@@ -84,13 +98,14 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
 
     /** Returns whether a manual split has stopped the shard's writes, and has not changed its route yet. */
     boolean isBeingSplit(Source shard) {
-        return shards.stream().anyMatch(shard::isBeingSplitInto);
+        // A single successor is that of a switchover, and may have newer writes.
+        return shards.stream().filter(shard::isBeingSplitInto).count() > 1;
     }
 
     /** A restore undoes an unfinished split: the routed shard takes writes again, and its halves do not. */
     boolean restoresAsStandby(Source shard) {
         return shard.standby()
                 ? !isBeingSplit(shard)
-                : shards.stream().anyMatch(whole -> whole.isBeingSplitInto(shard));
+                : shards.stream().anyMatch(whole -> whole.isBeingSplitInto(shard) && isBeingSplit(whole));
     }
 }

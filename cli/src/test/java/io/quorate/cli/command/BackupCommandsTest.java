@@ -130,7 +130,15 @@ class BackupCommandsTest {
 
             fresh.start(2);
             fresh.run("nodes add " + fresh.address(2));
-            fresh.run("backup restore " + FIXTURE);
+            String create = "backup create " + directory.resolve("again");
+            List<Integer> meanwhile = new ArrayList<>();
+            fresh.attempt("backup restore " + FIXTURE, line -> {
+                if (line.startsWith("writing striped file")) {
+                    meanwhile.add(fresh.attempt(create, ignored -> {}).status());
+                }
+            });
+            assertThat(meanwhile).as("a backup during the restore").containsExactly(ExitCode.PARTLY.status());
+            fresh.run(create);
             fresh.run("raid get orders Notes/A.txt --save " + directory.resolve("saved"));
             assertThat(directory.resolve("saved")).hasContent("striped");
 

@@ -33,7 +33,9 @@ public final class BackupOps {
     public enum Stage {
         PLANNED,
         OPEN,
-        CONFIGURED
+        CONFIGURED,
+        /** It also has its striped files, unless the operator left them out. */
+        FINISHED
     }
 
     /**
