@@ -164,9 +164,7 @@ final class Dispatcher {
             accepted.requireServing();
         }
         boolean confirms = lane == Lane.ADMIN && !RequestGuard.actsAsOperator(call);
-        CompletableFuture<Void> admitted = admit(exchange, call, confirms ? Lane.CONFIRMATIONS : lane);
-        CompletableFuture<Void> received =
-                lane.reachesCluster() ? admitted.thenCompose(ready -> call.readBody()) : admitted;
+        CompletableFuture<Void> received = admitAndRead(exchange, call, confirms ? Lane.CONFIRMATIONS : lane);
         // A writer only confirms slots, and could flood the audit log with that.
         Function<Void, CompletableFuture<HttpReply>> action =
                 ready -> lane == Lane.ADMIN && !confirms ? audited(exchange.request, call) : answer(call);
@@ -177,17 +175,17 @@ final class Dispatcher {
                 .thenApply(reply -> lane == Lane.KEYS ? reserved(exchange, reply) : reply);
     }
 
-    private CompletableFuture<Void> admit(Exchange exchange, HttpCall call, Lane lane) {
+    private CompletableFuture<Void> admitAndRead(Exchange exchange, HttpCall call, Lane lane) {
         if (lane.maxRunning == 0) {
             return CompletableFuture.completedFuture(null);
         }
         limiters.get(lane)
                 .enter(call.caller().authenticated() ? call.caller().name() : Request.getRemoteAddr(exchange.request));
-        int bodyBytes = 0;
-        if (call.route().lane().reachesCluster()) {
+        boolean checked = call.route().lane().reachesCluster();
+        if (checked) {
             call.readQuery();
-            bodyBytes = call.checkBody();
         }
+        int bodyBytes = checked ? call.checkBody() : 0;
         LaneQueues queue = queues.get(lane);
         LaneQueues.Ticket ticket = queue.enter(LaneQueues.Demand.of(call, bodyBytes));
         exchange.releases.add(() -> queue.leave(ticket));
@@ -198,7 +196,23 @@ final class Dispatcher {
                     .schedule(() -> ticket.admitted.completeExceptionally(LaneQueues.full()), QUEUE_TIMEOUT);
             exchange.releases.add(timeout::cancel);
         }
-        return ticket.admitted;
+        if (!checked) {
+            return ticket.admitted;
+        }
+        return ticket.admitted
+                .thenCompose(ready -> {
+                    if (call.route().changes()) {
+                        // A change that leaves the queue during a stop might not have the time to finish.
+                        accepted.requireServing();
+                    }
+                    return call.readBody();
+                })
+                .thenRun(() -> {
+                    if (call.body().length() < bodyBytes) {
+                        queue.shrink(
+                                ticket, LaneQueues.Demand.of(call, call.body().length()));
+                    }
+                });
     }
 
     /** Bounds the memory that slow readers of all shards hold together. The answer to a write cannot be refused any more. */

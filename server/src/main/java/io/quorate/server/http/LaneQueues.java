@@ -67,7 +67,7 @@ final class LaneQueues {
         /** Completes when the request may run. The caller bounds the wait. */
         final CompletableFuture<Void> admitted = new CompletableFuture<>();
 
-        private final Demand demand;
+        private Demand demand;
         private boolean running;
 
         private Ticket(Demand demand) {
@@ -126,9 +126,26 @@ final class LaneQueues {
 
     /** Gives back the place of a request that has ended, whether it ran or not. */
     void leave(Ticket ticket) {
-        for (Ticket next : release(ticket)) {
+        admit(release(ticket));
+    }
+
+    /** Lowers a running request's demand, once the size of its chunked body is known. */
+    void shrink(Ticket ticket, Demand actual) {
+        admit(replace(ticket, actual));
+    }
+
+    private void admit(List<Ticket> started) {
+        for (Ticket next : started) {
             admissions.execute(() -> next.admitted.complete(null));
         }
+    }
+
+    private synchronized List<Ticket> replace(Ticket ticket, Demand actual) {
+        Share share = shares.get(ticket.demand.queue());
+        account(share, ticket.demand, -1);
+        ticket.demand = actual;
+        account(share, actual, 1);
+        return startWaiting(share);
     }
 
     private synchronized List<Ticket> release(Ticket ticket) {
@@ -139,14 +156,18 @@ final class LaneQueues {
         } else {
             share.waiting.remove(ticket);
         }
+        if (share.running == 0 && share.waiting.isEmpty()) {
+            shares.remove(ticket.demand.queue());
+        }
+        return startWaiting(share);
+    }
+
+    private List<Ticket> startWaiting(Share share) {
         List<Ticket> admitted = new ArrayList<>();
         while (!share.waiting.isEmpty() && fits(share, share.waiting.element().demand)) {
             Ticket next = share.waiting.remove();
             start(share, next);
             admitted.add(next);
-        }
-        if (share.running == 0 && share.waiting.isEmpty()) {
-            shares.remove(ticket.demand.queue());
         }
         return admitted;
     }

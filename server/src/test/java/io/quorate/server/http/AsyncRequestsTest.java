@@ -174,4 +174,27 @@ class AsyncRequestsTest {
             assertThat(untilClosed(open("PUT /good/key", header + "\r\n"))).contains("Connection: close", "rejected");
         }
     }
+
+    @Test
+    void smallChunkedBodiesGiveTheirReservationBack() throws IOException {
+        for (int i = 0; i < 40; i++) {
+            write(open("PUT /dead/key", "Transfer-Encoding: chunked\r\n"), "1\r\nx\r\n0\r\n\r\n");
+        }
+        Awaitility.await().untilAsserted(() -> assertThat(held).hasValue(40));
+    }
+
+    @Test
+    void aWriteThatIsQueuedAtAStopIsRejected() throws IOException {
+        for (int i = 0; i < LaneQueues.MAX_BODY_BYTES / 2 / Lane.KEYS.maxBodyBytes; i++) {
+            Socket upload = open("PUT /good/key", "Transfer-Encoding: chunked\r\nExpect: 100-continue\r\n");
+            assertThat(upload.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 100");
+        }
+        Socket queued = open("PUT /good/key", "Transfer-Encoding: chunked\r\n\r\n0\r\n");
+        awaitOpen(sockets.size());
+
+        server.stopAccepting();
+        write(sockets.get(0), "0\r\n\r\n");
+
+        assertThat(untilClosed(queued)).contains("NOT_SERVING", "rejected");
+    }
 }
