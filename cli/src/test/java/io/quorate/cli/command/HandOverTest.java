@@ -344,4 +344,115 @@ class HandOverTest {
             assertThat(two.atB("kv get orders last")).isEqualTo("1");
         }
     }
+
+    /** Runs another command while the workflow stands at a step. */
+    private static Consumer<String> at(String prefix, Runnable other) {
+        return step -> {
+            if (step.startsWith(prefix)) {
+                other.run();
+            }
+        };
+    }
+
+    private static void split(ClusterAdmin admin, Consumer<String> progress) {
+        new ShardSplit(admin, ORDERS, progress)
+                .run(new ShardSplit.Request(List.of(), Optional.empty(), Optional.empty(), TIMEOUT));
+    }
+
+    private String startRouted(LocalNodes nodes) throws IOException {
+        nodes.start(1);
+        String node = nodes.address(1);
+        run(node, "init");
+        run(node, apply("{shards: {orders: {voters: 1}}, routes: {r: {hash: [orders]}}}"));
+        run(node, "kv put r first 1");
+        return node;
+    }
+
+    @Test
+    void aSplitCanBeAbortedBelowTheDiskReserve() throws IOException {
+        try (LocalNodes nodes = new LocalNodes(directory, 1, "");
+                ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
+            String node = startRouted(nodes);
+            kill(progress -> split(admin, progress), step -> step.startsWith("sending"));
+            nodes.stop(1);
+            nodes.start(1, "diskReserve: 1000000GiB\n");
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            CommandRun.of("status", "--server", node).toString().contains("reserve"));
+            run(node, "shards split orders --abort");
+            assertThat(isPrimary(admin, "orders")).isTrue();
+        }
+    }
+
+    @Test
+    void anAbortNeverRemovesHalvesThatTakeWrites() throws IOException {
+        try (LocalNodes nodes = new LocalNodes(directory, 1, "");
+                ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
+            String node = startRouted(nodes);
+            Runnable beginAbort = () -> kill(
+                    progress -> new ShardSplit(admin, ORDERS, progress).abort(), step -> step.startsWith("undoing"));
+            assertThatThrownBy(() -> split(admin, at("stopping", beginAbort)))
+                    .hasMessageContaining("takes writes again");
+
+            ShardSplit stalled = new ShardSplit(admin, ORDERS, at("removing", () -> {
+                expect(ExitCode.REFUSED, "being undone", node, "shards split orders --yes");
+                run(node, "shards split orders --abort");
+                split(admin, at("sealing", beginAbort));
+                run(node, "kv put r k v");
+            }));
+            assertThatThrownBy(stalled::abort).hasMessageContaining("created shard orders-a again");
+            assertThat(run(node, "kv get r k")).isEqualTo("v");
+            awaitHealthy(node);
+        }
+    }
+
+    private String startWithStandby(LocalNodes nodes) throws IOException {
+        String node = startRouted(nodes);
+        run(node, "standby create spare --replicas 1");
+        run(node, "standby attach orders " + node + " --as spare");
+        return node;
+    }
+
+    @Test
+    void anAbortJustBeforeTheDemotionLeavesThePrimaryWritable() throws IOException {
+        try (LocalNodes nodes = new LocalNodes(directory, 1, "");
+                ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
+            String node = startWithStandby(nodes);
+            StandbySwitchover aborted = new StandbySwitchover(
+                    admin,
+                    admin,
+                    ORDERS,
+                    at("stopping", () -> run(node, "standby switchover orders " + node + " --abort")));
+            assertThatThrownBy(() -> aborted.run(SWITCH)).hasMessageContaining("takes writes again");
+            run(node, "kv put orders k v");
+            assertThat(isPrimary(admin, "spare")).isFalse();
+            awaitHealthy(node);
+        }
+    }
+
+    @Test
+    void aStalledAbortDoesNotPromoteAPrimaryThatWasSwitchedOverSince() throws IOException {
+        try (LocalNodes nodes = new LocalNodes(directory, 1, "");
+                ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
+            String node = startWithStandby(nodes);
+            kill(
+                    progress -> new StandbySwitchover(admin, admin, ORDERS, progress).run(SWITCH),
+                    step -> step.startsWith("sending"));
+            StandbySwitchover stalled = new StandbySwitchover(
+                    admin,
+                    admin,
+                    ORDERS,
+                    at(
+                            "undoing",
+                            () -> expect(
+                                    ExitCode.OK,
+                                    "route 'r' still names orders",
+                                    node,
+                                    "standby switchover orders " + node + " --yes")));
+            assertThatThrownBy(stalled::abort).hasMessageContaining("another command");
+            assertThat(isPrimary(admin, "orders")).isFalse();
+            assertThat(isPrimary(admin, "spare")).isTrue();
+            awaitHealthy(node);
+        }
+    }
 }

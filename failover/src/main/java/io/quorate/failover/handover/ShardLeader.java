@@ -142,10 +142,16 @@ final class ShardLeader {
         call(LogOps.DEMOTE, new LogOps.Demote(id, Optional.empty(), Optional.empty()));
     }
 
-    /** Lets a demoted shard take writes again. */
-    void resume() {
-        if (state().standby()) {
-            call(LogOps.PROMOTE, new LogOps.Promote(id, false));
+    /** Lets a demoted shard take writes again, unless its log has changed since this state was read. */
+    void resume(LogState seen) {
+        try {
+            if (seen.standby()) {
+                inherit(seen, new Inheritance(List.of(), Optional.empty()));
+            }
+        } catch (AdminException e) {
+            throw e.error().equals("INCOMPLETE")
+                    ? new AdminException("CHANGED", "another command has changed the role of shard " + id, e)
+                    : e;
         }
     }
 

@@ -225,6 +225,9 @@ public final class ShardSplit {
         List<ShardLeader> halves =
                 names().stream().map(half -> new ShardLeader(admin, half)).toList();
         LogState before = source.state();
+        if (!before.sealed() && plan.isAt(Stage.ABORTING)) {
+            throw source.refusal("has a split that is being undone; finish that with --abort first");
+        }
         // Once the routes have changed, the halves are in use, and may have been demoted or split themselves.
         boolean rerouted = before.sealed() && routes().isEmpty();
         if (!before.sealed()) {
@@ -242,6 +245,7 @@ public final class ShardSplit {
         changeRoutes();
         long pause = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
         progress.accept("the halves take the writes");
+        plan.takeOverAbort(); // An abort that lost against the seal may have marked the plan.
         plan.advance(Stage.DONE);
         return new HandOverReport(
                 source.id,
@@ -332,6 +336,10 @@ public final class ShardSplit {
                     throw half.refusal("is not an exact copy of " + source.id);
                 }
             }
+            // An abort that begins after this finds the shard demoted, so the log decides between its promotion and the
+            // seal.
+            plan.confirm();
+            progress.accept("sealing shard " + source.id);
             // The log refuses this history if the shard was promoted again since it was read. It keeps only the LSN.
             Bytes history = last.timelines()
                     .promoted(plan.get().id(), new Lsn(last.lsn()), false)
@@ -339,8 +347,19 @@ public final class ShardSplit {
             source.call(LogOps.DEMOTE, new LogOps.Demote(source.id, Optional.of(true), Optional.of(history)));
             return last;
         } catch (AdminException e) {
-            throw source.undo(e, source::resume);
+            throw source.undo(e, this::resume);
         }
+    }
+
+    private void resume() {
+        LogState state = source.state();
+        // Only a shard that has lost the split's slots can belong to a later switchover. The others need no metadata to
+        // resume.
+        if (source.slots().stream().map(SlotInfo::name).noneMatch(SLOTS::contains)
+                && plan.read().filter(stored -> !stored.isSplit()).isPresent()) {
+            throw source.refusal("is being switched over by another command");
+        }
+        source.resume(state);
     }
 
     private void promote(ShardLeader half, LogState last, List<SlotInfo> slots) {
@@ -408,11 +427,7 @@ public final class ShardSplit {
             plan.set(Optional.empty());
             return "shard " + source.id + " was removed, so " + names() + " are left as they are";
         }
-        LogState state = source.state();
-        if (state.sealed()) {
-            throw source.refusal(
-                    "has handed its keys over permanently; finish the split by repeating the command without --abort");
-        }
+        LogState state = unsealedState();
         List<ShardLeader> halves = names().stream()
                 .map(half -> new ShardLeader(admin, half))
                 .filter(ShardLeader::exists)
@@ -421,10 +436,21 @@ public final class ShardSplit {
                 .flatMap(node -> node.shards().stream())
                 .toList();
         halves.forEach(half -> checkOnlyCopy(half, state, replicas));
-        source.resume();
+        plan.beginAbort();
+        progress.accept("undoing the split");
+        source.resume(unsealedState());
         source.slots().stream().map(SlotInfo::name).filter(SLOTS::contains).forEach(slot -> admin.typed()
                 .changeSlot(source.id, SlotCommand.of(SlotCommand.Operation.DROP, slot)));
-        halves.forEach(half -> metadata.call(ShardOps.REMOVE, new ShardOps.Name(half.id.value(), Optional.empty())));
+        ClusterCalls calls = NodeModules.calls(admin);
+        // The groups tell these halves from those of a later split.
+        List<ShardOps.Name> copies = calls.shards(calls.deadline()).stream()
+                .map(record -> record.descriptor())
+                .filter(shard -> names().contains(shard.shard()))
+                .map(shard -> new ShardOps.Name(shard.shard().value(), Optional.of(shard.groupId())))
+                .toList();
+        unsealedState();
+        progress.accept("removing the halves");
+        copies.forEach(copy -> metadata.call(ShardOps.REMOVE, copy));
         // A member that is down deletes its replicas when it returns.
         Attempts.settled(
                 System.nanoTime() + ClusterCalls.STEP.toNanos(),
@@ -433,6 +459,16 @@ public final class ShardSplit {
                 gone -> gone);
         plan.set(Optional.empty());
         return "the split is undone, and shard " + source.id + " takes writes";
+    }
+
+    private LogState unsealedState() {
+        LogState state = source.state();
+        if (state.sealed()) {
+            throw source.refusal(
+                    "has handed its keys over permanently; finish the split by repeating the command without --abort");
+        }
+        plan.confirm();
+        return state;
     }
 
     /** Asks the replicas, because a half without a leader is one reason to abort. A witness applies nothing, and does not count. */

@@ -3,6 +3,7 @@ package io.quorate.failover.handover;
 import io.quorate.failover.ArbiterAdmin;
 import io.quorate.failover.ArbiterSettings;
 import io.quorate.failover.ArbiterStatus;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
@@ -11,6 +12,7 @@ import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Successor;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
@@ -96,7 +98,23 @@ public final class StandbySwitchover {
         } else if (standby.state().standby() || !ShardLeader.continues(standby.state(), before)) {
             throw isStandby();
         }
+        noteRoutes(standby);
         return new HandOverReport(primary.id, List.of(standby.id), pause, notes);
+    }
+
+    private void noteRoutes(ShardLeader successor) {
+        if (identify(successor).cluster().equals(identify(primary).cluster())) {
+            NodeModules.calls(here)
+                    .onMetadata(ShardOps.ROUTES, AdminOperation.EMPTY)
+                    .routes()
+                    .forEach((name, route) -> {
+                        if (route.shards().contains(primary.id)) {
+                            notes.add("route '" + name + "' still names " + primary.id
+                                    + ", which takes no writes; point its clients at " + successor.id
+                                    + ", or switch back");
+                        }
+                    });
+        }
     }
 
     private AdminException isStandby() {
@@ -267,10 +285,10 @@ public final class StandbySwitchover {
         if (plan.isAt(Stage.PREPARING)) {
             try {
                 stopWrites(standby, began + maxPause.toNanos());
+                plan.advance(Stage.COMMITTED);
             } catch (AdminException e) {
-                throw mayUndo ? primary.undo(e, this::goBack) : e;
+                throw mayUndo || e.error().equals("CHANGED") ? primary.undo(e, this::undoDemotion) : e;
             }
-            plan.advance(Stage.COMMITTED);
         }
         // A demoted primary needs no fencing, so the standby does not have to wait for the end of a lease.
         if (plan.get().arbiter().isPresent() || state.guarded()) {
@@ -361,12 +379,24 @@ public final class StandbySwitchover {
         plan.advance(Stage.DONE);
     }
 
-    private void goBack() {
-        if (primary.state().replaced()) {
+    /** An abort that came before the demotion found nothing to undo, and may have deleted the plan. */
+    private void undoDemotion() {
+        if (plan.takeOverAbort() && (primary.slots().isEmpty() || !isStandbyWaiting())) {
             throw primary.refusal("was replaced by a standby");
         }
-        plan.advance(Stage.ABORTING);
-        primary.resume();
+        goBack();
+    }
+
+    private void goBack() {
+        // A command that finishes this abort starts a timeline, so this state cannot resume the shard after a later
+        // switchover.
+        LogState state = primary.state();
+        if (state.replaced()) {
+            throw primary.refusal("was replaced by a standby");
+        }
+        plan.beginAbort();
+        progress.accept("undoing the switchover");
+        primary.resume(state);
         plan.set(Optional.empty());
     }
 

@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.util.Optional;
+import java.util.UUID;
 
 /** A shard's {@link HandOverPlan} in the metadata. A change fails if another command has changed the plan since this one read it. */
 final class StoredPlan {
@@ -18,10 +19,15 @@ final class StoredPlan {
     StoredPlan(ShardLeader metadata, ShardId shard, boolean split) {
         this.metadata = metadata;
         this.shard = shard;
-        this.seen = metadata.call(HandOverOps.PLAN, new LogOps.Of(shard)).plan();
+        this.seen = read();
         if (unfinished().filter(plan -> plan.isSplit() != split).isPresent()) {
             throw new AdminException("REFUSED", "shard " + shard + ": " + get().describe());
         }
+    }
+
+    /** Returns what is stored now, which may be another command's plan. */
+    Optional<HandOverPlan> read() {
+        return metadata.call(HandOverOps.PLAN, new LogOps.Of(shard)).plan();
     }
 
     Optional<HandOverPlan> find() {
@@ -42,6 +48,28 @@ final class StoredPlan {
 
     void advance(Stage stage) {
         set(Optional.of(get().at(stage)));
+    }
+
+    /** Fails if another command has changed the plan. */
+    void confirm() {
+        set(seen);
+    }
+
+    /** The new id keeps an earlier abort from deleting the plan while this one runs. */
+    void beginAbort() {
+        set(Optional.of(get().abortedBy(UUID.randomUUID())));
+    }
+
+    /** Takes over an abort that another command has begun or finished, and returns whether there was one. */
+    boolean takeOverAbort() {
+        HandOverPlan own = get();
+        Optional<HandOverPlan> stored = read();
+        if (stored.filter(plan -> !plan.equals(own.abortedBy(plan.id()))).isPresent()) {
+            return false;
+        }
+        seen = stored;
+        set(Optional.of(own.abortedBy(UUID.randomUUID())));
+        return true;
     }
 
     void set(Optional<HandOverPlan> next) {

@@ -51,7 +51,8 @@ public final class ShardsSplitCommand extends HandOverCommand {
             printAbort(withAdmin(admin -> new ShardSplit(admin, shard(), output()::progress).abort()));
             return;
         }
-        confirm("shard " + shard() + " takes no more writes, and only clients that use a route find its halves");
+        confirm("shard " + shard() + " takes no more writes, and only clients that use a route find its halves;"
+                + " roles on this shard alone do not cover them");
         ShardSplit.Request request = new ShardSplit.Request(
                 halves,
                 Optional.ofNullable(boundary),

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -175,6 +176,11 @@ public final class ClusterOperations {
 
     /** Removes a shard and its data. Repeating it is a no-op. */
     public ShardRecord removeShard(String shard) {
+        return removeShard(shard, Optional.empty());
+    }
+
+    /** With a group, it refuses to remove a later shard of the same name. */
+    public ShardRecord removeShard(String shard, Optional<UUID> group) {
         if (shard.equals(MetadataShard.ID.value())) {
             throw new AdminException("REFUSED", "the metadata shard cannot be removed");
         }
@@ -182,6 +188,9 @@ public final class ClusterOperations {
         ShardRecord record = ShardRecord.read(before);
         if (record.state() == ShardRecord.State.REMOVING || record.state() == ShardRecord.State.REMOVED) {
             return record;
+        }
+        if (group.isPresent() && !group.get().equals(record.descriptor().groupId())) {
+            throw new AdminException("CHANGED", "another command has created shard " + shard + " again");
         }
         ShardRecord removing = record.with(ShardRecord.State.REMOVING, Set.of());
         metadata.replace(record.key(), Optional.of(before), Optional.of(removing.write()));

@@ -10,7 +10,7 @@ import java.util.UUID;
  * The last split or switchover of a shard, as the metadata keeps it under {@code hand-over/SHARD}. It holds what a repeated command could
  * no longer read from the shards.
  *
- * @param id distinguishes it from an earlier plan with the same content
+ * @param id distinguishes it from an earlier plan with the same content; each attempt to abort takes a new one
  * @param successors the two halves, or the standby
  * @param division in a split, sends every key to one of the halves
  * @param archives in a split, the location under which the halves are archived
@@ -46,6 +46,10 @@ public record HandOverPlan(
 
     public HandOverPlan at(Stage next) {
         return new HandOverPlan(shard, id, next, successors, division, archives, slots, arbiter);
+    }
+
+    public HandOverPlan abortedBy(UUID attempt) {
+        return new HandOverPlan(shard, attempt, Stage.ABORTING, successors, division, archives, slots, arbiter);
     }
 
     public boolean isSplit() {

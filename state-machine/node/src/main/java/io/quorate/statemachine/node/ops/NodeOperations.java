@@ -145,7 +145,7 @@ public final class NodeOperations implements AdminHandler {
         serve(ShardOps.SEED, request -> cluster().seed(request));
         serve(ShardOps.LIST, request -> cluster().listShards(request));
         serve(ShardOps.CREATE, request -> cluster().createShard(request));
-        serve(ShardOps.REMOVE, request -> cluster().removeShard(request.shard()));
+        serve(ShardOps.REMOVE, request -> cluster().removeShard(request.shard(), request.group()));
         serve(ShardOps.TOUCH, request -> cluster().touchShard(request.shard()));
         serve(ShardOps.NOTE_MEMBERS, request -> cluster().noteMembers(request));
         serve(

@@ -8,7 +8,7 @@ import io.quorate.wal.stripe.ColdSegment;
 import io.quorate.wal.stripe.StripeCommand;
 import java.util.List;
 
-/** Decides which records a leader takes while its disk is below the reserve: the metadata, what fences, and what leads to more room. */
+/** Decides which records a leader takes while its disk is below the reserve: the metadata, changes of role, and what leads to more room. */
 record ReserveUse(ShardContext shard) {
 
     /** A call is taken or refused whole, which ordered writers rely on. */
@@ -19,7 +19,7 @@ record ReserveUse(ShardContext shard) {
 
     private boolean admits(LogRecord record) {
         return switch (record.kind()) {
-            case SLOT, DEMOTE, GUARD -> true;
+            case SLOT, DEMOTE, PROMOTE, GUARD -> true;
             case STRIPE -> !addsFile(StripeCommand.decode(record.payload()));
             case SESSION_OPEN, SESSION_TOUCH, SESSION_CLOSE ->
                 shard.node().disk().takesDeletions();
