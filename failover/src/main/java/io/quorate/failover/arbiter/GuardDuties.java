@@ -42,7 +42,7 @@ final class GuardDuties implements AutoCloseable {
                 host.executors().scheduler(),
                 workers,
                 "the check of guarded shards",
-                () -> tick(host.all()),
+                () -> tick(host.served().active()),
                 TICK_MILLIS));
     }
 

@@ -46,6 +46,7 @@ public final class HealthDetector {
     private List<ReplicaVitals> replicas = List.of();
     private long version;
     private Set<PeerId> voters;
+    private Set<PeerId> metadataVoters = Set.of();
     private long rejoinedAt;
 
     /** @param firstVersion a random positive number, so that versions of the list of replicas do not repeat after a restart */
@@ -75,13 +76,13 @@ public final class HealthDetector {
         if (!replicas.equals(sample.replicas())) {
             replicas = sample.replicas();
             version++;
+            metadataVoters = replicas.stream()
+                    .filter(replica -> replica.shard().equals(ShardId.METADATA))
+                    .flatMap(replica -> replica.members().stream())
+                    .filter(member -> member.role().votes())
+                    .map(Peer::id)
+                    .collect(Collectors.toSet());
         }
-        Set<PeerId> metadataVoters = replicas.stream()
-                .filter(replica -> replica.shard().equals(ShardId.METADATA))
-                .flatMap(replica -> replica.members().stream())
-                .filter(member -> member.role().votes())
-                .map(Peer::id)
-                .collect(Collectors.toSet());
         voters = metadataVoters.isEmpty() ? nodes.keySet() : metadataVoters;
     }
 

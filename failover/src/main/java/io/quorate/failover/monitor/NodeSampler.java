@@ -20,6 +20,8 @@ import io.quorate.wal.membership.Member;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,13 +40,16 @@ final class NodeSampler {
     private Map<ShardId, ShardAssessment> assessed = Map.of();
     private final Map<PeerId, String> assessedMembers = new HashMap<>();
 
+    private final Set<ShardId> unread = new HashSet<>();
+    private final Map<ShardId, ReplicaVitals> vitals = new LinkedHashMap<>();
+    private List<ReplicaVitals> replicas = List.of();
+
     NodeSampler(ModuleContext node) {
         this.node = node;
     }
 
     LocalSample sample(HealthReport last) {
-        List<ReplicaVitals> replicas =
-                node.shards().all().stream().map(this::vitals).toList();
+        readChanges();
         Optional<HostedShard> metadata = node.shards().find(MetadataShard.ID);
         Map<PeerId, String> addresses = new HashMap<>();
         if (metadata.isPresent()) {
@@ -55,10 +60,26 @@ final class NodeSampler {
                 addresses.put(record.peer(), record.address());
             }
         }
-        replicas.forEach(replica -> replica.members().forEach(member -> addresses.put(member.id(), member.address())));
+        node.shards().served().members().forEach(member -> addresses.put(member.id(), member.address()));
         addresses.replaceAll(node.shards().addresses()::addressOf);
         addresses.put(node.self(), node.address());
         return new LocalSample(addresses, replicas, suspected());
+    }
+
+    /** Keeps the same list of replicas until one of them changes. */
+    private void readChanges() {
+        node.shards()
+                .served()
+                .changed(this)
+                .forEach(replica -> unread.add(replica.descriptor().shard()));
+        Map<ShardId, Optional<ReplicaVitals>> read = new HashMap<>();
+        unread.forEach(shard -> read.put(shard, node.shards().find(shard).map(this::vitals)));
+        unread.clear();
+        read.entrySet().removeIf(now -> now.getValue().equals(Optional.ofNullable(vitals.get(now.getKey()))));
+        if (!read.isEmpty()) {
+            read.forEach((shard, now) -> vitals.compute(shard, (key, before) -> now.orElse(null)));
+            replicas = List.copyOf(vitals.values());
+        }
     }
 
     /** The detector publishes the same map until a shard changes, so idle shards are not visited again. */

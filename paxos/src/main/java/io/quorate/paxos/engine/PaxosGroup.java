@@ -378,4 +378,9 @@ final class PaxosGroup implements ConsensusGroup {
     public long configurationNumber() {
         return running.map(open -> open.view().configuration().number()).orElse(0L);
     }
+
+    @Override
+    public boolean reportsActivity() {
+        return true;
+    }
 }

@@ -208,6 +208,7 @@ final class ReplicaRunner {
             }
             setHeld(replica.heldBytes());
             problem = replica.problem();
+            listener.noteActivity();
             setTicking(!replica.isIdle() || proposals.anyWaits() || requests.hasQuestions());
         } catch (RuntimeException | Error e) {
             log.error("[{}] the Paxos replica stops", name, e);

@@ -32,7 +32,7 @@ public final class RecentOutcomes {
     }
 
     public synchronized void hadNoEffect(Lsn lsn) {
-        blocks.computeIfAbsent(lsn.value() / BLOCK_ENTRIES, block -> new BitSet(BLOCK_ENTRIES))
+        blocks.computeIfAbsent(lsn.value() / BLOCK_ENTRIES, block -> new BitSet())
                 .set((int) (lsn.value() % BLOCK_ENTRIES));
         if (blocks.size() > MAX_BLOCKS) {
             first = (blocks.pollFirstEntry().getKey() + 1) * BLOCK_ENTRIES;

@@ -130,4 +130,9 @@ public interface ConsensusGroup {
     default long configurationNumber() {
         return 0;
     }
+
+    /** Returns true if every change of this group comes with {@link GroupListener#noteActivity}. Other groups are polled while they are idle. */
+    default boolean reportsActivity() {
+        return false;
+    }
 }

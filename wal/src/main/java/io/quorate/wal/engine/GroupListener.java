@@ -94,4 +94,7 @@ public interface GroupListener extends Closeable {
     default LogGuard guard() {
         return LogGuard.NONE;
     }
+
+    /** Notes any event of a group that {@linkplain ConsensusGroup#reportsActivity reports them}. Any thread may call it; it does not block. */
+    default void noteActivity() {}
 }

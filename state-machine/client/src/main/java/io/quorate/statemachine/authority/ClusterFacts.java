@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -58,6 +59,24 @@ public record ClusterFacts(
 
     public Optional<ShardFact> of(ShardId shard) {
         return Optional.ofNullable(shards.get(shard));
+    }
+
+    /** Returns true if merging the other facts would change nothing. It takes time only for those. */
+    public boolean includes(ClusterFacts other) {
+        int order = era.compareTo(other.era);
+        return (order > 0
+                        || order == 0
+                                && removed.containsAll(other.removed)
+                                && includes(shards, other.shards, ShardFact::merge))
+                && lost.containsAll(other.lost)
+                && includes(issued, other.issued, ClusterFacts::later);
+    }
+
+    private static <V> boolean includes(Map<ShardId, V> own, Map<ShardId, V> other, BinaryOperator<V> merge) {
+        return other.entrySet().stream().allMatch(entry -> {
+            V known = own.get(entry.getKey());
+            return known != null && merge.apply(known, entry.getValue()).equals(known);
+        });
     }
 
     public ClusterFacts merge(ClusterFacts other) {

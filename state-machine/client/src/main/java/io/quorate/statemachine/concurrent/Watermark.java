@@ -82,4 +82,8 @@ public final class Watermark {
         }
         failed.forEach(waiter -> waiter.future().completeExceptionally(cause));
     }
+
+    public synchronized boolean hasWaiters() {
+        return !waiters.isEmpty();
+    }
 }

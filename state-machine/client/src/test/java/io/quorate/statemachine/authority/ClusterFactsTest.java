@@ -64,6 +64,11 @@ class ClusterFactsTest {
         ClusterFacts b = any(random);
         ClusterFacts c = any(random);
         ClusterFacts all = a.merge(b).merge(c);
+        ClusterFacts part = ClusterFacts.decided(c.era(), c.shards(), Set.of());
+        for (ClusterFacts known : List.of(a, a.merge(b), a.merge(part), all)) {
+            assertThat(known.includes(c)).isEqualTo(known.merge(c).equals(known));
+            assertThat(known.includes(part)).isEqualTo(known.merge(part).equals(known));
+        }
         assertThat(FactsCodec.encode(c.merge(b).merge(a).merge(b))).isEqualTo(FactsCodec.encode(all));
         assertThat(FactsCodec.decode(FactsCodec.encode(all))).isEqualTo(all);
     }

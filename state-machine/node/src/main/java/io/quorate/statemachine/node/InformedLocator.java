@@ -9,6 +9,8 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Leads clients away from superseded replicas, and to the members that the node's facts name. */
@@ -18,7 +20,11 @@ record InformedLocator(ShardHost host) implements ShardLocator {
     public List<Peer> peersOf(ShardId shard) {
         return Stream.concat(
                         host.authority().membersOf(shard).peers().stream(),
-                        ShardLocator.neighbours(host).peersOf(shard).stream())
+                        host.served().members().stream()
+                                .collect(Collectors.toMap(
+                                        Peer::address, peer -> peer, (one, other) -> one, TreeMap::new))
+                                .values()
+                                .stream())
                 .distinct()
                 .toList();
     }

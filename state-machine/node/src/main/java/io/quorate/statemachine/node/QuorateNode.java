@@ -229,7 +229,7 @@ public final class QuorateNode implements AutoCloseable {
                 () -> identity().cluster().orElseThrow(),
                 new ChunkHosts(config.address(), config.tls(), this::addressOf),
                 config.tls());
-        this.keeper = new StripeKeeper(chunkNodes, this::shards, this::sweepChunks);
+        this.keeper = new StripeKeeper(chunkNodes, this::shards, this::activeShards, this::sweepChunks);
         this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom());
         this.operations = new NodeOperations(
                 new Self(),
@@ -577,8 +577,15 @@ public final class QuorateNode implements AutoCloseable {
         return host().map(RatisShardHost::all).orElse(List.of());
     }
 
+    private Collection<HostedShard> activeShards() {
+        return host().map(served -> served.shards().served().active()).orElse(List.of());
+    }
+
     private void ship() {
-        shippers.look(shards());
+        shippers.look(host().map(running -> running.shards().served())
+                .map(served ->
+                        served.changed(shippers).stream().filter(served::serves).toList())
+                .orElse(List.of()));
         host().ifPresent(served -> endedArchives.poll(identity().cluster().orElseThrow(), served.shards()));
     }
 

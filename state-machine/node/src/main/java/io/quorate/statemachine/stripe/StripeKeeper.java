@@ -61,6 +61,7 @@ public final class StripeKeeper implements AutoCloseable {
 
     private final ChunkNodes nodes;
     private final Supplier<Collection<HostedShard>> shards;
+    private final Supplier<Collection<HostedShard>> active;
     private final Runnable sweep;
     private final LongSupplier clockNanos;
     private final ScheduledExecutorService worker =
@@ -76,6 +77,7 @@ public final class StripeKeeper implements AutoCloseable {
 
     private final Rhythm rebuilds = new Rhythm(Duration.ZERO, Duration.ofMinutes(1));
     private final Rhythm collections = new Rhythm(Duration.ofMinutes(10), Duration.ofMinutes(10));
+    private final Rhythm fullPasses = new Rhythm(Duration.ZERO, Duration.ofMinutes(1));
     private final Rhythm sweeps = new Rhythm(Duration.ofMinutes(10), Duration.ofMinutes(10));
     /** By group. */
     private final Map<UUID, Long> restsUntil = new HashMap<>();
@@ -86,15 +88,30 @@ public final class StripeKeeper implements AutoCloseable {
 
     /**
      * @param shards that are served here
+     * @param active includes those of them that have objects
      * @param sweep removes chunks of shards that are no more, if that is for this node to do
      */
-    public StripeKeeper(ChunkNodes nodes, Supplier<Collection<HostedShard>> shards, Runnable sweep) {
-        this(nodes, shards, sweep, System::nanoTime);
+    public StripeKeeper(
+            ChunkNodes nodes,
+            Supplier<Collection<HostedShard>> shards,
+            Supplier<Collection<HostedShard>> active,
+            Runnable sweep) {
+        this(nodes, shards, active, sweep, System::nanoTime);
     }
 
     /** The same with another clock for what is due, for tests. */
     public StripeKeeper(
             ChunkNodes nodes, Supplier<Collection<HostedShard>> shards, Runnable sweep, LongSupplier clockNanos) {
+        this(nodes, shards, shards, sweep, clockNanos);
+    }
+
+    private StripeKeeper(
+            ChunkNodes nodes,
+            Supplier<Collection<HostedShard>> shards,
+            Supplier<Collection<HostedShard>> active,
+            Runnable sweep,
+            LongSupplier clockNanos) {
+        this.active = active;
         this.clockNanos = clockNanos;
         this.lastSurveyNanos = clockNanos.getAsLong();
         this.sweep = sweep;
@@ -117,8 +134,8 @@ public final class StripeKeeper implements AutoCloseable {
         void on(HostedShard shard, StripedStore store) throws IOException;
     }
 
-    private void forEachLed(Work work) {
-        for (HostedShard shard : shards.get()) {
+    private void forEachLed(Collection<HostedShard> among, Work work) {
+        for (HostedShard shard : among) {
             // objects are the primary's: a standby has none
             if (shard.status().leads() && !shard.shipping().standing().standby()) {
                 tryOn(shard, work);
@@ -187,8 +204,12 @@ public final class StripeKeeper implements AutoCloseable {
     }
 
     private void takeTurns() {
-        kept.keySet().retainAll(shards.get().stream().map(HostedShard::metrics).collect(Collectors.toSet()));
-        forEachLed((shard, store) -> {
+        boolean all = fullPasses.isDue(NODE);
+        if (all) {
+            kept.keySet()
+                    .retainAll(shards.get().stream().map(HostedShard::metrics).collect(Collectors.toSet()));
+        }
+        forEachLed((all ? shards : active).get(), (shard, store) -> {
             boolean hasObjects = !shard.objects().equals(Listing.EMPTY);
             if (hasObjects && rebuilds.isDue(shard)) {
                 tryOn(shard, this::rebuild);
@@ -253,7 +274,7 @@ public final class StripeKeeper implements AutoCloseable {
 
     /** Gives each scrub a turn that is due or under way. */
     public void check() {
-        forEachLed((shard, store) -> {
+        forEachLed(active.get(), (shard, store) -> {
             if (!shard.objects().equals(Listing.EMPTY)) {
                 scrub(shard, kept(shard));
             }

@@ -4,6 +4,7 @@ import com.codahale.metrics.Reservoir;
 import com.codahale.metrics.Snapshot;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -14,7 +15,13 @@ import java.util.concurrent.atomic.LongAdder;
 public final class RecentReservoir implements Reservoir {
     private static final int SIZE = 256;
 
-    private final AtomicLongArray values = new AtomicLongArray(SIZE);
+    private static final int FIRST = 8;
+
+    private final AtomicLongArray first = new AtomicLongArray(FIRST);
+
+    /** Null until it is needed, which it never is for most timers of an idle shard. */
+    private final AtomicReference<AtomicLongArray> rest = new AtomicReference<>();
+
     private final AtomicLong count = new AtomicLong();
     private final LongAdder sum = new LongAdder();
 
@@ -26,14 +33,25 @@ public final class RecentReservoir implements Reservoir {
     @Override
     public void update(long value) {
         sum.add(value);
-        values.set((int) (count.getAndIncrement() % SIZE), value);
+        int index = (int) (count.getAndIncrement() % SIZE);
+        arrayOf(index).set(index, value);
+    }
+
+    private AtomicLongArray arrayOf(int index) {
+        if (index < FIRST) {
+            return first;
+        }
+        if (rest.get() == null) {
+            rest.compareAndSet(null, new AtomicLongArray(SIZE));
+        }
+        return rest.get();
     }
 
     @Override
     public Snapshot getSnapshot() {
         long[] copy = new long[size()];
         for (int i = 0; i < copy.length; i++) {
-            copy[i] = values.get(i);
+            copy[i] = arrayOf(i).get(i);
         }
         return new RecentSnapshot(copy, sum.sum());
     }

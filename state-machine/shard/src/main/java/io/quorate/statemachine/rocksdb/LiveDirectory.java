@@ -51,6 +51,16 @@ final class LiveDirectory implements AutoCloseable {
         }
     }
 
+    /** Locks a directory that this process has closed, and keeps its tables. Each opening leaves an empty log file, which is deleted. */
+    static LiveDirectory resume(Path directory) throws IOException {
+        for (Path file : DirectoryFiles.list(directory)) {
+            if (file.toString().endsWith(".log") && Files.size(file) == 0) {
+                Files.delete(file);
+            }
+        }
+        return new LiveDirectory(directory, lock(directory, directory.resolve(MARKER)));
+    }
+
     private static FileChannel lock(Path directory, Path marker) throws IOException {
         try {
             return FileLocks.tryLock(marker)

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -24,6 +25,7 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
     private final WriteBufferBudget budget;
     private final CheckpointWriter checkpoints;
     private final Runnable onClosed;
+    private Function<Position, RocksDbStateStore> reopener;
     private final NativeGuard guard;
     /** Owned by the thread that writes. */
     private final BatchEncoder encoder = new BatchEncoder();
@@ -55,6 +57,32 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
         this.guard = new NativeGuard("state store " + directory);
         this.checkpoints = new CheckpointWriter(shared, database.db(), directory, inherited);
         budget.add(this);
+    }
+
+    /** Sets what opens the same directory again after the close, at the position that it must hold. */
+    RocksDbStateStore reopenedBy(Function<Position, RocksDbStateStore> opener) {
+        reopener = opener;
+        return this;
+    }
+
+    Function<Position, RocksDbStateStore> reopener() {
+        return reopener;
+    }
+
+    /** Flushes, and returns true if a close would lose neither an earlier write nor the work of a compaction. */
+    boolean settle() {
+        if (failure != null || !guard.tryEnter()) {
+            return false;
+        }
+        try {
+            database.flush(true);
+            return !database.isCompacting();
+        } catch (RocksDBException e) {
+            failure = StoreErrors.failed("flushing", directory, e);
+            return false;
+        } finally {
+            guard.exit();
+        }
     }
 
     NativeGuard guard() {

@@ -9,6 +9,8 @@ import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -96,11 +98,37 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
                 .orElse(List.of());
         Position expected =
                 checkpoint.map(reader -> reader.manifest().position()).orElse(Position.START);
+        return store(live, database, expected, inherited);
+    }
+
+    private RocksDbStateStore store(
+            LiveDirectory live, StoreDatabase database, Position expected, List<FileEntry> inherited)
+            throws RocksDBException {
+        Path directory = live.path();
         Position found = position(database, live.path());
         if (!found.equals(expected)) {
             throw StoreErrors.damaged(live.path(), "opened at " + found + ", its manifest says " + expected);
         }
-        return new RocksDbStateStore(shared, database, live.path(), found, inherited, () -> release(live));
+        return new RocksDbStateStore(shared, database, live.path(), found, inherited, () -> release(live))
+                .reopenedBy(position -> reopen(directory, position, inherited));
+    }
+
+    private RocksDbStateStore reopen(Path directory, Position expected, List<FileEntry> inherited) {
+        if (!inUse.add(directory)) {
+            throw new StateStoreException(directory + " is in use by another store of this process");
+        }
+        Deque<Runnable> undo = new ArrayDeque<>();
+        try {
+            LiveDirectory live = LiveDirectory.resume(directory);
+            undo.push(() -> release(live));
+            StoreDatabase database = StoreDatabase.open(shared, directory, false);
+            undo.push(database::close);
+            return store(live, database, expected, inherited);
+        } catch (IOException | RocksDBException | RuntimeException e) {
+            undo.forEach(Runnable::run);
+            inUse.remove(directory);
+            throw StoreErrors.failed("opening", directory, e);
+        }
     }
 
     private static Position position(StoreDatabase database, Path directory) throws RocksDBException {

@@ -152,6 +152,11 @@ final class StoreDatabase implements AutoCloseable {
         return db.getLongProperty(FLUSH_PENDING) > 0 || db.getLongProperty(RUNNING_FLUSHES) > 0;
     }
 
+    boolean isCompacting() throws RocksDBException {
+        return db.getLongProperty("rocksdb.compaction-pending") > 0
+                || db.getLongProperty("rocksdb.num-running-compactions") > 0;
+    }
+
     /** Starts a flush of all memtables; waits for its end if asked to. */
     void flush(boolean wait) throws RocksDBException {
         try {

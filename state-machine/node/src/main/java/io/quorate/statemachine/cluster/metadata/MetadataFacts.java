@@ -23,8 +23,9 @@ public final class MetadataFacts {
      * Returns no facts from recovered metadata until it has been repaired, which ends with its own record.
      *
      * @param known its removals of nodes and shards are kept where recovered metadata knows nothing of those
+     * @param knownLsn the shards' records up to this LSN are part of {@code known}, and are not parsed again; -1 for none
      */
-    public static ClusterFacts read(MetadataShard metadata, ClusterFacts known) {
+    public static ClusterFacts read(MetadataShard metadata, ClusterFacts known, long knownLsn) {
         Optional<Generation> recorded = metadata.get(ShardRecord.key(MetadataShard.ID.value()))
                 .map(own -> ShardRecord.read(own).descriptor().generation());
         if (!recorded.equals(Optional.of(metadata.generation()))) {
@@ -39,7 +40,8 @@ public final class MetadataFacts {
             removed.addAll(node.removed());
         }
         Map<ShardRecord, Long> records = new HashMap<>();
-        metadata.visit(ShardRecord.PREFIX, (document, lsn) -> records.put(ShardRecord.read(document), lsn));
+        long afterLsn = metadata.lastChange(RosterJson.PREFIX) > knownLsn ? -1 : knownLsn;
+        metadata.visit(ShardRecord.PREFIX, afterLsn, (document, lsn) -> records.put(ShardRecord.read(document), lsn));
         Map<String, ObjectNode> rosters = metadata.list(RosterJson.PREFIX);
         Map<ShardId, ShardFact> shards = new HashMap<>(known.shards());
         shards.values().removeIf(fact -> fact.stage() != ShardFact.Stage.REMOVED);

@@ -141,9 +141,13 @@ public final class MetadataShard {
         return found;
     }
 
-    /** Visits the documents whose key begins with the prefix, each with the LSN of its last change. */
-    void visit(String prefix, BiConsumer<ObjectNode, Long> each) {
-        scan(prefix, entry -> each.accept(parse(entry.value()), entry.version()));
+    /** Visits the documents whose key begins with the prefix, if they changed after an LSN, each with the LSN of its last change. */
+    void visit(String prefix, long afterLsn, BiConsumer<ObjectNode, Long> each) {
+        scan(prefix, entry -> {
+            if (entry.version() > afterLsn) {
+                each.accept(parse(entry.value()), entry.version());
+            }
+        });
     }
 
     /** When one of them was changed last, as an LSN; 0 if there are none. */

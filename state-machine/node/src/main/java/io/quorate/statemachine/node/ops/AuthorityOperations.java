@@ -1,14 +1,15 @@
 package io.quorate.statemachine.node.ops;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.NodeAuthority;
-import io.quorate.topology.Generation;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -26,7 +27,7 @@ public final class AuthorityOperations {
             MemberOps.CHANGE_ROSTER.name(),
             RecoveryProtocol.ADOPT.name());
 
-    private record Revision(Generation generation, long lsn) {}
+    private record Revision(HostedShard replica, long lsn) {}
 
     private final LocalNode node;
     private volatile Optional<Revision> published = Optional.empty();
@@ -49,16 +50,21 @@ public final class AuthorityOperations {
     /** Publishes the facts of this node's replica of the metadata, if it has one and that has changed. */
     public void publish() {
         node.host().ifPresent(host -> host.find(MetadataShard.ID)
-                .map(MetadataShard::local)
                 .ifPresent(metadata -> publish(metadata, host.authority())));
     }
 
-    private void publish(MetadataShard metadata, NodeAuthority authority) {
-        Optional<Revision> revision = Optional.of(new Revision(metadata.generation(), metadata.appliedLsn()));
+    private void publish(HostedShard replica, NodeAuthority authority) {
+        MetadataShard metadata = MetadataShard.local(replica);
+        Optional<Revision> revision = Optional.of(new Revision(replica, metadata.appliedLsn()));
         try {
             if (!revision.equals(published)) {
-                authority.learn(MetadataFacts.read(metadata, authority.facts()));
-                published = revision;
+                long knownLsn = published
+                        .filter(last -> last.replica == replica)
+                        .map(Revision::lsn)
+                        .orElse(-1L);
+                ClusterFacts facts = MetadataFacts.read(metadata, authority.facts(), knownLsn);
+                authority.learn(facts);
+                published = facts == ClusterFacts.NONE ? Optional.empty() : revision;
             }
         } catch (AdminException e) {
             log.debug("the metadata's facts cannot be read now: {}", e.getMessage());

@@ -27,7 +27,6 @@ import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShardGuard;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,8 +68,10 @@ final class StatusOperation {
         Optional<ClusterFacts> facts = host.map(shards -> shards.authority().facts());
         boolean all = request.shard().isEmpty();
         List<ShardId> named = List.of(MetadataShard.ID, request.shard().orElse(MetadataShard.ID));
-        List<ReplicaStatus> replicas = host.map(ShardHost::all).orElse(List.of()).stream()
-                .filter(shard -> all || named.contains(shard.descriptor().shard()))
+        List<ReplicaStatus> replicas = host.stream()
+                .flatMap(served -> all
+                        ? served.all().stream()
+                        : named.stream().distinct().flatMap(shard -> served.find(shard).stream()))
                 .map(shard -> replica(host.get(), shard, request.brief().isEmpty()))
                 .toList();
         Map<String, String> failures = new TreeMap<>();
@@ -108,10 +109,9 @@ final class StatusOperation {
 
     /** Names the members of the replicas that the reply leaves out, and of the named shards that this node does not serve. */
     private static List<String> others(ShardHost host, List<ShardId> named, boolean all) {
-        Set<Peer> members = new HashSet<>();
-        if (!all) {
-            host.all().forEach(shard -> members.addAll(shard.descriptor().peers()));
-        }
+        Set<Peer> members = all
+                ? Set.of()
+                : host.served().members(shard -> shard.descriptor().peers());
         Set<String> addresses = new TreeSet<>();
         members.forEach(peer -> addresses.add(host.addresses().locate(peer).address()));
         for (ShardId shard : named) {

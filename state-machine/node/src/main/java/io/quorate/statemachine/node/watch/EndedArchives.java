@@ -43,8 +43,9 @@ public final class EndedArchives {
     }
 
     public void poll(ClusterId cluster, ShardHost host) {
-        Set<ProtectionLapses.EndedArchive> now =
-                host.all().stream().flatMap(shard -> noteOf(shard).stream()).collect(Collectors.toSet());
+        Set<ProtectionLapses.EndedArchive> now = host.served().active().stream()
+                .flatMap(shard -> noteOf(shard).stream())
+                .collect(Collectors.toSet());
         now.stream().filter(note -> !seen.contains(note)).forEach(note -> unsent.put(note.shard(), note));
         seen = now;
         // A late withdrawal from a former leader would delete the note of a demotion that has happened since.

@@ -10,7 +10,6 @@ import io.quorate.wal.engine.MembershipProvider;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.membership.MembershipPreset;
 import io.quorate.wal.membership.MembershipService;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -80,13 +79,12 @@ public final class MembershipWatch implements AutoCloseable {
         return service;
     }
 
-    /** Reads the peers of all shards; less often with many shards, so that the cost per second is bounded. */
+    /** Reads the peers of all shards; less often with many active shards, so that the cost per second is bounded. */
     private void readPeers(ShardHost host) {
         if (--pollsToSkip < 0) {
-            Collection<HostedShard> shards = host.all();
             peers.clear();
-            shards.forEach(shard -> shard.status().peers().forEach(peer -> peers.add(peer.address())));
-            pollsToSkip = shards.size() / SHARDS_PER_POLL;
+            host.served().members().forEach(peer -> peers.add(peer.address()));
+            pollsToSkip = host.served().active().size() / SHARDS_PER_POLL;
         }
     }
 

@@ -55,7 +55,12 @@ public final class StandbyTakeover implements AutoCloseable {
     public void start(ShardHost host) {
         NodeExecutors threads = host.executors();
         String name = "the look after silent primaries";
-        PeriodicWork.handOff(threads.scheduler(), threads.workers(), name, () -> look(host.all()), LOOK_MILLIS);
+        PeriodicWork.handOff(
+                threads.scheduler(),
+                threads.workers(),
+                name,
+                () -> look(host.served().active()),
+                LOOK_MILLIS);
     }
 
     private void look(Collection<HostedShard> shards) {

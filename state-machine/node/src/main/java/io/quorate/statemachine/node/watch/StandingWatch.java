@@ -61,7 +61,7 @@ public final class StandingWatch {
     public Optional<String> look(ClusterId cluster, ShardHost host) {
         ClusterFacts facts = host.authority().facts();
         if (!facts.removed().contains(self) || facts.lost().contains(self)) {
-            return askIfAlone(cluster, host.all(), facts.lost());
+            return askIfAlone(cluster, host, facts.lost());
         }
         // The first poll passes, so that the command that removed a running node can tell it so itself.
         boolean due = knowsRemoval && host.authority().isSettled();
@@ -70,8 +70,12 @@ public final class StandingWatch {
     }
 
     /** Finds a copy, and a removal by nodes whose release spreads no facts. */
-    private Optional<String> askIfAlone(ClusterId cluster, Collection<HostedShard> shards, Set<PeerId> lost) {
-        if (shards.isEmpty() || shards.stream().anyMatch(shard -> hearsOfALeader(shard.status()))) {
+    private Optional<String> askIfAlone(ClusterId cluster, ShardHost host, Set<PeerId> lost) {
+        Set<Peer> idle = host.served().idleMembers();
+        Collection<HostedShard> active = host.served().active();
+        if (idle.isEmpty() && active.isEmpty()
+                || idle.stream().anyMatch(peer -> !peer.id().equals(self))
+                || active.stream().anyMatch(shard -> hearsOfALeader(shard.status()))) {
             nextQuestion = Optional.empty();
             return Optional.empty();
         }
@@ -81,7 +85,7 @@ public final class StandingWatch {
         if (next - now > 0) {
             return Optional.empty();
         }
-        List<String> neighbours = neighbours(shards);
+        List<String> neighbours = neighbours(host.all());
         Optional<String> dismissal = neighbours.isEmpty() ? Optional.empty() : ask(cluster, neighbours, lost);
         nextQuestion = Optional.of(nanoTime.getAsLong() + PAUSE.toNanos());
         return dismissal;

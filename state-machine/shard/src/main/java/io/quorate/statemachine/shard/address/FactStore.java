@@ -70,11 +70,10 @@ public final class FactStore {
 
     /** Returns true if anything was new. It does not wait for the disk. */
     public synchronized boolean add(ClusterFacts more) {
-        ClusterFacts merged = facts().merge(more);
-        if (merged.equals(facts())) {
+        if (facts().includes(more)) {
             return false;
         }
-        current = Encoded.of(merged);
+        current = Encoded.of(facts().merge(more));
         return true;
     }
 

@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +70,7 @@ public final class AppliedState {
     private final ReplicaFeed feed = new ReplicaFeed();
     private volatile ChainListener chainListener = ChainListener.NONE;
 
+    private volatile UnaryOperator<StateStore> manager = UnaryOperator.identity();
     private volatile long clusterTimeMillis;
     private volatile LsnIndex lsnIndex = new LsnIndex(Position.START);
     private volatile StateFacts facts;
@@ -180,6 +182,11 @@ public final class AppliedState {
         chainListener = listener;
     }
 
+    /** Sets what takes over each store that is opened, before the first one is. */
+    public void manageStores(UnaryOperator<StateStore> with) {
+        manager = with;
+    }
+
     public ChainListener chainListener() {
         return chainListener;
     }
@@ -207,7 +214,7 @@ public final class AppliedState {
         try {
             closeStore();
             Optional<StateCheckpoint> newest = checkpoints.newest();
-            store = stores.open(live, newest.map(StateCheckpoint::directory));
+            store = manager.apply(stores.open(live, newest.map(StateCheckpoint::directory)));
             replica = new ReplicaStateMachine(
                     store,
                     OwnStores.bind(application, store),

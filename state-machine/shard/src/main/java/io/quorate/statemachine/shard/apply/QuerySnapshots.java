@@ -47,8 +47,13 @@ final class QuerySnapshots {
         }
     }
 
-    /** The newest; null before the first query and after {@link #drop}. Guarded by this. */
-    private Shared current;
+    /** The newest; null before the first query and after {@link #drop}. Written under this. */
+    private volatile Shared current;
+
+    /** Does not wait for a lease, which may be opening the store. */
+    boolean isEmpty() {
+        return current == null;
+    }
 
     synchronized Lease lease(StateStore store) {
         if (current == null

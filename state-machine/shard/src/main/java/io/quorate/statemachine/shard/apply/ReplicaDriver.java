@@ -368,4 +368,9 @@ public final class ReplicaDriver implements GroupListener {
     public LogGuard guard() {
         return state.chainListener();
     }
+
+    @Override
+    public void noteActivity() {
+        health.activity().note();
+    }
 }

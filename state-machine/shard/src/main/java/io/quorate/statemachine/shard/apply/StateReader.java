@@ -47,6 +47,11 @@ public final class StateReader {
 
     private volatile RecentOutcomes recent = new RecentOutcomes();
 
+    private record ArchiveMark(StateStore store, Position position, Optional<SlotCommand> start) {}
+
+    /** Every status asks for the mark, and must not open an idle store. */
+    private volatile Optional<ArchiveMark> archiveMark = Optional.empty();
+
     /** @param store null while it is closed; only asked for in a use of it */
     StateReader(Application application, SharedUse use, Supplier<StateStore> store, Supplier<Standing> standing) {
         this.application = application;
@@ -72,9 +77,11 @@ public final class StateReader {
         lastSkipped = last;
     }
 
-    /** Of the store that is about to be closed. */
-    void drop() {
-        snapshots.drop();
+    /** Releases the snapshot that queries share, so that the store can be closed. */
+    public void drop() {
+        if (!snapshots.isEmpty()) {
+            snapshots.drop();
+        }
     }
 
     /** Answers a query from one state, at or behind all that was applied before the call, and says from which. */
@@ -104,7 +111,7 @@ public final class StateReader {
 
     /** Called every few milliseconds: what a query read from must not keep overwritten data for long. */
     public void dropOutdatedSnapshot() {
-        if (use.tryEnter()) {
+        if (!snapshots.isEmpty() && use.tryEnter()) {
             try {
                 if (store.get() != null) {
                     snapshots.dropOutdated(store.get());
@@ -168,8 +175,18 @@ public final class StateReader {
     /** As {@link StoredArchiveMark#read}. */
     public Optional<SlotCommand> archiveMark() {
         StateStore open = enter();
-        try (StateSnapshot snapshot = open.snapshot()) {
-            return StoredArchiveMark.read(snapshot.view(Keyspace.SYSTEM));
+        try {
+            Position position = open.position();
+            ArchiveMark mark = archiveMark
+                    .filter(known -> known.store == open && known.position.equals(position))
+                    .orElseGet(() -> {
+                        try (StateSnapshot snapshot = open.snapshot()) {
+                            return new ArchiveMark(
+                                    open, position, StoredArchiveMark.read(snapshot.view(Keyspace.SYSTEM)));
+                        }
+                    });
+            archiveMark = Optional.of(mark);
+            return mark.start;
         } finally {
             use.exit();
         }

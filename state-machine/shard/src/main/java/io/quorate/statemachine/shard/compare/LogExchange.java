@@ -10,8 +10,10 @@ import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -33,6 +35,9 @@ final class LogExchange {
 
     /** What peers said of groups before they were opened. A reopened group gets it again. */
     private final Map<UUID, Map<PeerId, LogReport>> atStart = new ConcurrentHashMap<>();
+
+    /** The groups that were asked about since the last round began, by this node or another. */
+    private final Set<UUID> unsettled = new HashSet<>();
 
     /** The reports for one node. */
     private record Outgoing(String address, List<LogReport> reports) {}
@@ -75,11 +80,18 @@ final class LogExchange {
     }
 
     /** Compares all logs that have news. The result completes when each peer has answered or failed. */
-    CompletableFuture<Void> round() {
+    CompletableFuture<Void> round(Collection<UUID> changed) {
+        unsettled.addAll(changed);
+        List<ComparedLog> due =
+                unsettled.stream().map(logs::get).filter(Objects::nonNull).toList();
+        unsettled.clear();
         Map<PeerId, Outgoing> outgoing = new HashMap<>();
         Map<ComparedLog, Set<PeerId>> asked = new HashMap<>();
-        logs.values().stream().filter(ComparedLog::isOpen).forEach(log -> {
+        due.stream().filter(ComparedLog::isOpen).forEach(log -> {
             List<Peer> peers = log.peersToAsk();
+            if (!peers.isEmpty()) {
+                unsettled.add(log.replica.group);
+            }
             peers.forEach(peer -> queue(outgoing, peer, log.reportTo(peer.id(), LogChain.EMPTY)));
             asked.put(log, peers.stream().map(Peer::id).collect(Collectors.toSet()));
         });
@@ -153,6 +165,7 @@ final class LogExchange {
             if (log != null && log.isOpen()) {
                 answers.add(log.reportTo(request.sender(), report.chain()));
                 log.hear(request.sender(), report);
+                unsettled.add(report.group());
             }
         }
         return new Encoder().list(answers, LogReport::write).toBytes();

@@ -25,7 +25,9 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -67,11 +70,13 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
      * What the comparisons need of their node.
      *
      * @param directory holds two small files for each group
+     * @param changed returns the replicas that may have changed since a reader's last call
      */
     public record Host(
             PeerId self,
             Path directory,
             ShardDirectory shards,
+            Function<Object, Set<HostedShard>> changed,
             AddressBook addresses,
             DiskGuard disk,
             Executor background,
@@ -203,7 +208,11 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     }
 
     private CompletableFuture<Void> beginRound() {
-        for (ComparedReplica replica : replicas.values()) {
+        List<UUID> changed = host.changed().apply(this).stream()
+                .map(shard -> shard.descriptor().groupId())
+                .toList();
+        for (ComparedReplica replica :
+                changed.stream().map(replicas::get).filter(Objects::nonNull).toList()) {
             if (replica.health.isClosing() && !replica.isServed()) {
                 forget(replica);
             } else {
@@ -211,7 +220,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
             }
         }
         scans.expire();
-        return logs.round();
+        return logs.round(changed);
     }
 
     private synchronized void forget(ComparedReplica replica) {

@@ -16,6 +16,7 @@ public final class ReplicaHealth {
     private static final String WARNING = "warning: ";
 
     private final String engine;
+    private final Activity activity = new Activity();
     private volatile Optional<String> warning = Optional.empty();
 
     private String parked;
@@ -54,6 +55,7 @@ public final class ReplicaHealth {
     }
 
     public synchronized void park(Lsn applied, long index, Throwable cause) {
+        activity.note();
         if (cause instanceof ApplyFailedException failed) {
             poison = Optional.of(
                     new HaltedEntry(failed.lsn(), index, failed.checksum(), false, String.valueOf(failed.getCause())));
@@ -110,6 +112,7 @@ public final class ReplicaHealth {
 
     /** True for the first failure: Ratis tells of each further entry, too, and says of those only that one failed before. */
     public synchronized boolean logFailed(Throwable cause) {
+        activity.note();
         boolean first = logFailure == null;
         boolean full = OutOfSpace.isCauseOf(cause);
         boolean told = !first && (full || logBroken);
@@ -144,10 +147,24 @@ public final class ReplicaHealth {
 
     /** This process must not take part, ever. */
     public synchronized void refuse(String why) {
+        activity.note();
         refusal = Optional.of(why);
     }
 
+    /** Stops a replica whose store does not open, and returns true if nothing else forbids reopening its group. */
+    public synchronized boolean storeFailed(String why) {
+        boolean mayReopen = !logBroken && !closing && refusal.isEmpty();
+        refuse(refusal.orElse(why));
+        return mayReopen;
+    }
+
+    /** Returns the replica's activity. Each new problem counts as an event. */
+    public Activity activity() {
+        return activity;
+    }
+
     public synchronized void divisionClosed() {
+        activity.note();
         divisionClosed = true;
     }
 
@@ -157,6 +174,7 @@ public final class ReplicaHealth {
 
     /** Lets go whoever is held, so that the replica can close. */
     public synchronized void close() {
+        activity.note();
         closing = true;
         notifyAll();
     }
@@ -180,6 +198,7 @@ public final class ReplicaHealth {
 
     /** Sets or clears something that needs an operator, but does not keep this replica from serving. */
     public void warn(Optional<String> text) {
+        activity.note();
         warning = text.map(WARNING::concat);
     }
 

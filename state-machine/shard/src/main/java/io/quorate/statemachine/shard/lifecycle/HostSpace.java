@@ -64,7 +64,7 @@ public final class HostSpace {
 
     /** Starts an early checkpoint where space is short, one at a time and only if it fits. The size of an own state is unknown. */
     void release() {
-        for (ServedReplicas.Served hosted : served.all()) {
+        for (ServedReplicas.Served hosted : served.activity().active()) {
             AppliedState state = hosted.driver().state();
             long pending = state.bytesSinceCheckpoint();
             if (pending > 0 && !state.keepsOwnState() && hosted.shard().isShortOfSpace()) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.rocksdb.IdleStores;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
@@ -11,6 +12,7 @@ import io.quorate.statemachine.shard.log.CommittedLog;
 import io.quorate.statemachine.shard.log.MissingEntries;
 import io.quorate.statemachine.shard.log.SlotSegments;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.segment.LogIdentity;
 import java.time.Duration;
@@ -18,7 +20,7 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /** Puts together what serves a shard, when its engine is about to open its group. */
-record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext node) {
+record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext node, IdleStores idleStores) {
     ServedReplicas.Served of(
             ShardFile file, EntryMarks marks, MissingEntries others, Function<ReplicaDriver, ConsensusGroup> engine) {
         ShardDescriptor descriptor = file.descriptor();
@@ -43,6 +45,9 @@ record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext
         driver.runAs(config.self().toString());
         ShardReplica shard = new ShardReplica(driver, engine.apply(driver), committed, node);
         driver.listen(shard);
+        if (!descriptor.shard().equals(ShardId.METADATA)) { // The metadata must stay readable on a full disk.
+            state.manageStores(store -> idleStores.manage(store, shard::storeFailed));
+        }
         return new ServedReplicas.Served(
                 shard,
                 driver,

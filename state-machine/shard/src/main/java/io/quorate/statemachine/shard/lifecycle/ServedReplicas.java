@@ -20,23 +20,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The replicas that this node serves, with and without a leader. Any thread may look them up. {@link ShardLives} decides when they are
  * opened and closed, and does that for one at a time, except at the node's start.
  */
-final class ServedReplicas {
-    private static final Logger log = LoggerFactory.getLogger(ServedReplicas.class);
+public final class ServedReplicas {
 
     /** A replica of a shard with a leader, and the parts that end with it. */
     record Served(ShardReplica shard, ReplicaDriver driver, EntrySkips skips, CheckpointSchedule checkpoints) {}
 
     private final PeerId self;
     private final AdmittedGroups groups;
+    private final ActiveReplicas activity = new ActiveReplicas();
 
     /** By group. A replica is added when its engine attaches it. */
     private final Map<UUID, Served> served = new ConcurrentHashMap<>();
@@ -57,8 +55,14 @@ final class ServedReplicas {
 
     void attach(UUID group, Served replica) {
         groupsOf(replica.shard().descriptor().consensus().engine()).add(group);
-        served.put(group, replica);
         groupOf.put(replica.shard().descriptor().shard(), group);
+        replace(group, Optional.of(replica));
+    }
+
+    private void replace(UUID group, Optional<Served> next) {
+        Optional.ofNullable(next.isPresent() ? served.put(group, next.get()) : served.remove(group))
+                .ifPresent(activity::remove);
+        next.ifPresent(activity::add);
     }
 
     void attach(MultiMasterReplica replica) {
@@ -75,14 +79,6 @@ final class ServedReplicas {
     /** Returns the replica of a group with a leader. */
     Optional<Served> find(UUID group) {
         return Optional.ofNullable(served.get(group));
-    }
-
-    /** The same by descriptor. It mostly avoids the group id, which takes an MD5 hash to compute. */
-    Optional<Served> find(ShardDescriptor shard) {
-        return Optional.ofNullable(groupOf.get(shard.shard()))
-                .flatMap(this::find)
-                .filter(hosted -> hosted.shard().descriptor().equals(shard))
-                .or(() -> find(shard.groupId()));
     }
 
     /** Returns the replicas of one engine, without visiting the others. */
@@ -121,22 +117,70 @@ final class ServedReplicas {
 
     /** Returns the members of the shards with a leader, except this node. */
     Set<Peer> otherPeers() {
-        return all().stream()
-                .flatMap(hosted -> hosted.shard().group().peers().stream())
-                .filter(peer -> !peer.id().equals(self))
-                .collect(Collectors.toSet());
+        Set<Peer> peers = orderedMembers(replica -> replica.group().peers());
+        peers.removeIf(peer -> peer.id().equals(self));
+        return peers;
     }
 
-    /** Checks whether logs and applications make progress. One thread calls this about once a second. */
-    void watchProgress() {
-        long now = System.nanoTime();
-        for (Served hosted : served.values()) {
-            try {
-                hosted.shard().watch(now);
-            } catch (RuntimeException e) {
-                log.debug("[{}] a shard that is being closed cannot be looked at", self, e);
-            }
+    /** Returns the members of the shards with a leader, and visits only the active ones. */
+    Set<Peer> orderedMembers(Function<ShardReplica, List<Peer>> ofActive) {
+        Set<Peer> members;
+        List<Served> active;
+        synchronized (activity) {
+            members = activity.idleMembers();
+            active = activity.active();
         }
+        active.forEach(hosted -> members.addAll(ofActive.apply(hosted.shard())));
+        return members;
+    }
+
+    ActiveReplicas activity() {
+        return activity;
+    }
+
+    /** Makes a shard's replica active, if it is idle. */
+    void wake(ShardId shard) {
+        if (replica(shard).orElse(null) instanceof ShardReplica replica) {
+            replica.activity().note();
+        }
+    }
+
+    /** Returns the replicas that are not idle. Those with a problem, slots, timers, striped objects or a guard never are, nor are standbys. */
+    public Collection<HostedShard> active() {
+        List<HostedShard> active = new ArrayList<>(multiMaster());
+        activity.active().forEach(hosted -> active.add(hosted.shard()));
+        return active;
+    }
+
+    /** Returns the members of the idle replicas' shards. Each of those shards has a leader, and this node as a member. */
+    public Set<Peer> idleMembers() {
+        return activity.idleMembers();
+    }
+
+    /** Returns the members of all shards that are served here. */
+    public Set<Peer> members() {
+        return members(replica -> replica.status().peers());
+    }
+
+    /** The same with another source for the members of the active replicas. */
+    public Set<Peer> members(Function<HostedShard, List<Peer>> ofActive) {
+        Set<Peer> members = orderedMembers(ofActive::apply);
+        multiMaster().forEach(replica -> members.addAll(ofActive.apply(replica)));
+        return members;
+    }
+
+    /**
+     * Returns the replicas that may have changed since this reader's last call, including those that are no longer served. The first call
+     * returns all. A reader must keep calling for as long as it is reachable.
+     */
+    public Set<HostedShard> changed(Object reader) {
+        Set<HostedShard> changed = activity.changed(reader);
+        changed.addAll(multiMaster());
+        return changed;
+    }
+
+    public boolean serves(HostedShard replica) {
+        return replica(replica.descriptor().shard()).orElse(null) == replica;
     }
 
     /** Opens a group. If that fails, what was served before stays: a closed replica that says what is wrong with it, or nothing. */
@@ -147,9 +191,11 @@ final class ServedReplicas {
         try {
             groups.open(file);
         } catch (IOException | RuntimeException e) {
+            Optional<MultiMasterReplica> failed = Optional.ofNullable(multiMaster.get(group));
             multiMaster.compute(group, (key, made) -> earlier);
+            failed.ifPresent(activity::noteChange);
             Served unopened = served.get(group);
-            served.compute(group, (key, made) -> before);
+            replace(group, Optional.ofNullable(before));
             if (unopened != null && unopened != before) {
                 unopened.shard().close();
                 unopened.shard().abandon();
@@ -177,9 +223,9 @@ final class ServedReplicas {
     /** Closes a shard's group and forgets its replica. */
     void remove(ShardDescriptor shard) throws IOException {
         close(shard);
-        served.remove(shard.groupId());
+        replace(shard.groupId(), Optional.empty());
         byEngine.values().forEach(ids -> ids.remove(shard.groupId()));
-        multiMaster.remove(shard.groupId());
+        Optional.ofNullable(multiMaster.remove(shard.groupId())).ifPresent(activity::noteChange);
         groupOf.remove(shard.shard(), shard.groupId());
     }
 }

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.own.StatefulApplication;
+import io.quorate.statemachine.rocksdb.IdleStores;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.address.AddressBook;
@@ -46,8 +46,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -56,15 +54,6 @@ import org.slf4j.LoggerFactory;
 /** Any number of shards in this process, on one port, each replicated by the engine that its descriptor names. Thread-safe. */
 public final class ShardHost implements ShardDirectory, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShardHost.class);
-
-    /** The interval at which logs and applications are checked for progress. */
-    private static final long WATCH_SECONDS = 1;
-
-    /** The space that opening a shard may take on a disk that was full. */
-    private static final long REOPEN_BYTES = 16 << 20;
-
-    /** A tick visits every shard, so ticks are at least this far apart for each: 250 ms with a thousand shards. */
-    private static final long TICK_NANOS_PER_SHARD = 250_000;
 
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
@@ -77,6 +66,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final EngineTransport transport;
     private final DiskGuard disk;
     private final HostSpace space;
+    private final IdleStores idleStores;
     private final PreloadTable preloads;
     private final ShardLives lives;
     private final SoleProcess alone;
@@ -86,9 +76,6 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final Map<ShardId, List<ReplicaFeed.Sink>> listeners = new ConcurrentHashMap<>();
     private volatile Optional<PortEngine> port = Optional.empty();
     private volatile boolean stopping;
-
-    /** Only the periodic work uses it. */
-    private long tickedAtNanos = System.nanoTime();
 
     /** Creates a host that serves nothing until {@link #start}. The caller closes it, also if the start fails. */
     public ShardHost(HostSettings settings, PortEngine.Provider raft) throws IOException {
@@ -100,11 +87,13 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.peers = new GrpcPeerCalls(settings.cluster(), PEER_TIMEOUT, settings.connect(), addresses);
         this.transport = new EngineTransport(settings.cluster(), settings.connect());
         this.disk = new DiskGuard(root, settings.diskReserveBytes());
+        this.idleStores = new IdleStores(disk::isFull);
         this.comparisons = new ReplicaComparisons(
                 new ReplicaComparisons.Host(
                         settings.self(),
                         directory.shardFiles(),
                         this,
+                        reader -> served().changed(reader),
                         addresses,
                         disk,
                         executors.background(),
@@ -144,25 +133,22 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         raft.listen(List.of(
                 new PeerRecipientCheck(settings.self()).guard(GrpcPeerCalls.service(service)), transport.service()));
         lives.recover();
-        ScheduledExecutorService scheduler = executors.scheduler();
-        String self = "[" + settings.self() + "] ";
-        PeriodicWork.start(
-                scheduler, self + "periodic work", this::tick, settings.tick().toMillis(), TimeUnit.MILLISECONDS);
-        alone.start(scheduler);
-        PeriodicWork.start(
-                scheduler, self + "the look whether shards move", this::watch, WATCH_SECONDS, TimeUnit.SECONDS);
+        new HostTicks(this, disk).start();
+        alone.start(executors.scheduler());
         log.info("[{}] serves {} shards at {}", settings.self(), all().size(), settings.address());
     }
 
-    private void watch() {
-        comparisons.tick();
-        damaged.tick();
-        lives.served().watchProgress();
-        space.release();
+    public ServedReplicas served() {
+        return lives.served();
+    }
+
+    public IdleStores idleStores() {
+        return idleStores;
     }
 
     /** Returns the mutable list of a shard's listeners, which outlives its replicas. */
     public List<ReplicaFeed.Sink> listenersOf(ShardId shard) {
+        served().wake(shard);
         return listeners.computeIfAbsent(shard, absent -> new CopyOnWriteArrayList<>());
     }
 
@@ -180,7 +166,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     private ServedReplicas.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
         UUID id = file.descriptor().groupId();
-        ServedReplicas.Served served = new ReplicaAssembly(settings, directory, nodeContext())
+        ServedReplicas.Served served = new ReplicaAssembly(settings, directory, nodeContext(), idleStores)
                 .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
         served.driver().state().feed().connect(listenersOf(file.descriptor().shard()));
         comparisons.attach(served.shard(), served.driver(), served.shard().group());
@@ -361,37 +347,6 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
      */
     public void settleEntry(UUID group, SkipMark mark) throws IOException {
         lives.settleEntry(group, mark);
-    }
-
-    private void tick() {
-        long now = System.nanoTime();
-        int shards = lives.served().all().size();
-        if (now - tickedAtNanos < shards * TICK_NANOS_PER_SHARD) {
-            return;
-        }
-        tickedAtNanos = now;
-        authority.exchange().noteAwake();
-        disk.look();
-        for (ServedReplicas.Served hosted : lives.served().all()) {
-            hosted.shard().tick(now);
-            if (hosted.shard().ranOutOfSpace()) {
-                lives.wantReopened(hosted.shard().descriptor().groupId());
-            }
-            if (hosted.checkpoints().isDue(hosted.shard().bytesSinceCheckpoint(), now, shards)) {
-                space.checkpoint(hosted.shard(), hosted.checkpoints());
-            }
-        }
-        for (MultiMasterReplica replica : lives.served().multiMaster()) {
-            if (replica.health().ranOutOfSpace()) {
-                lives.wantReopened(replica.descriptor().groupId());
-            }
-            if (replica.tick(now)) {
-                space.checkpoint(replica, replica.schedule());
-            }
-        }
-        if (disk.hasRoom(REOPEN_BYTES) && !alone.isRefused() && lives.beginsReopening(now)) {
-            executors.background().execute(lives::reopenWanted);
-        }
     }
 
     public HostSpace space() {

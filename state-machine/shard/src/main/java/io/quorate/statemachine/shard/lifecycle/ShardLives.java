@@ -25,9 +25,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -51,6 +54,10 @@ final class ShardLives {
     private final ServedReplicas served;
 
     private final Map<UUID, ShardFile> files = new ConcurrentHashMap<>();
+
+    /** The keys that each shard has or had in {@link #files}. */
+    private final Map<ShardId, Set<UUID>> groupsByName = new ConcurrentHashMap<>();
+
     private final Reopening reopening = new Reopening();
 
     private final DamageRecords damage;
@@ -96,6 +103,7 @@ final class ShardLives {
     /** Reads what is to be served; before any group is opened. */
     void read() throws IOException {
         new StoredShards(config, directory, groups.engines(), damage, files).read();
+        files.values().forEach(this::put);
         for (ShardDescriptor shard : descriptors()) {
             if (files.get(shard.groupId()).state() == ShardFile.State.OPEN) {
                 OfferedShards.checkStored(config, shard);
@@ -137,6 +145,17 @@ final class ShardLives {
                 .filter(ShardFile::isStored)
                 .map(ShardFile::descriptor)
                 .toList();
+    }
+
+    /** Returns the stored shards that are not open, or have no leader by design. */
+    List<ShardDescriptor> withoutOrderedReplica() {
+        return files.size() == served.all().size()
+                ? List.of()
+                : files.entrySet().stream()
+                        .filter(file -> served.find(file.getKey()).isEmpty()
+                                && file.getValue().isStored())
+                        .map(file -> file.getValue().descriptor())
+                        .toList();
     }
 
     /** Opens the groups that are not open yet, and resumes what a crash interrupted; once the port is open. */
@@ -183,7 +202,7 @@ final class ShardLives {
     synchronized void adopt(ShardDescriptor shard) {
         if (damage.lacksFile(shard) && lives(shard.shard()).isEmpty()) {
             damage.close(shard, DamagedReplicas.NO_FILE);
-            files.put(shard.groupId(), new ShardFile(shard, ShardFile.State.OPEN, false, Optional.empty()));
+            put(new ShardFile(shard, ShardFile.State.OPEN, false, Optional.empty()));
         }
     }
 
@@ -321,7 +340,15 @@ final class ShardLives {
 
     void note(ShardFile file) throws IOException {
         directory.write(file);
-        files.put(file.descriptor().groupId(), file);
+        put(file);
+    }
+
+    private void put(ShardFile file) {
+        UUID group = file.descriptor().groupId();
+        groupsByName
+                .computeIfAbsent(file.descriptor().shard(), absent -> new CopyOnWriteArraySet<>())
+                .add(group);
+        files.put(group, file);
     }
 
     /** As {@link ShardHost#join(ShardDescriptor, Optional)}. */
@@ -402,8 +429,9 @@ final class ShardLives {
     }
 
     List<ShardFile> lives(ShardId shard) {
-        return files.values().stream()
-                .filter(file -> file.descriptor().shard().equals(shard))
+        return groupsByName.getOrDefault(shard, Set.of()).stream()
+                .map(files::get)
+                .filter(Objects::nonNull)
                 .toList();
     }
 

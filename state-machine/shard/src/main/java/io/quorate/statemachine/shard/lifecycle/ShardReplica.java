@@ -14,7 +14,9 @@ import io.quorate.statemachine.shard.address.RecordedMembership;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.GroupEvents;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.apply.StateFacts;
 import io.quorate.statemachine.shard.batch.PendingBatch;
+import io.quorate.statemachine.shard.health.Activity;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.shard.log.ColdEntries;
@@ -31,10 +33,12 @@ import io.quorate.statemachine.shard.write.SystemAppends;
 import io.quorate.statemachine.shard.write.TimerFiring;
 import io.quorate.statemachine.shard.write.VersionAgreement;
 import io.quorate.statemachine.store.StateDigest;
+import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
@@ -53,6 +57,7 @@ import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.ship.FollowedLog.Standing;
+import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.StripeCommand;
 import io.quorate.wal.stripe.StripedObjects.Listing;
@@ -61,9 +66,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One shard's replica: the write path, the reads and the operator's calls, over one consensus group. Thread-safe. */
 final class ShardReplica implements HostedShard, GroupEvents {
+    private static final Logger log = LoggerFactory.getLogger(ShardReplica.class);
+
     private final ShardContext context;
     private final ShardDescriptor descriptor;
     private final NodeContext shared;
@@ -178,6 +187,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
+        activity().note();
         if (!gate.rejects(records, listener)) {
             appends.appendAll(records, concern, timeout, listener);
         }
@@ -185,6 +195,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public CompletableFuture<LogSlice> tail(Lsn from, SliceLimits limits, Duration wait) {
+        activity().note();
         return tailer.applied(from, limits, System.nanoTime() + wait.toNanos());
     }
 
@@ -213,11 +224,13 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public CompletableFuture<Lsn> readBarrier(ReadConsistency consistency, Duration timeout) {
+        activity().note();
         return gate.read(() -> reads.readBarrier(consistency, timeout));
     }
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
+        activity().note();
         // The gate's facts come from such reads of the metadata.
         boolean exempt = consistency instanceof ReadConsistency.Eventual
                 && descriptor.shard().equals(ShardId.METADATA);
@@ -228,6 +241,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     /** As {@link ShardReads#confirmedIndex}. */
     CompletableFuture<Long> confirmedIndex() {
+        activity().note();
         return reads.confirmedIndex();
     }
 
@@ -275,6 +289,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public void applied(long nanos) {
+        activity().note();
         metrics.applied(nanos);
     }
 
@@ -303,7 +318,52 @@ final class ShardReplica implements HostedShard, GroupEvents {
         return state.bytesSinceCheckpoint();
     }
 
-    /** Called every few milliseconds. */
+    Activity activity() {
+        return health.activity();
+    }
+
+    /** Returns the status if only an event can give this replica work: it is healthy, nothing waits, and it has no periodic duty. */
+    Optional<LogStatus> idleStatus() {
+        if (hasDuties()
+                || appends.hasWaiters()
+                || reads.hasWaiters()
+                || gate.refusal().isPresent()) {
+            return Optional.empty();
+        }
+        LogProgress progress = group.progress();
+        LogStatus status = status();
+        boolean settled = progress.durable() >= progress.logged()
+                && status.appliedIndex() >= Math.max(progress.logged(), status.committedIndex());
+        boolean member = status.peers().stream().anyMatch(peer -> peer.id().equals(shared.self()));
+        return settled
+                        && member
+                        && status.leader().isPresent()
+                        && status.health().isEmpty()
+                ? Optional.of(status)
+                : Optional.empty();
+    }
+
+    private boolean hasDuties() {
+        StateFacts facts = state.facts();
+        return state.isWitness()
+                || state.feed().hasSinks()
+                || state.timers().pending() > 0
+                || !facts.slots().isEmpty()
+                || !facts.objects().equals(Listing.EMPTY)
+                || facts.standing().standby()
+                || !facts.standing().guard().equals(ShardGuard.ABSENT);
+    }
+
+    /** Has the state rebuilt from the checkpoint and the log. If those are damaged too, the reopening reports that. */
+    void storeFailed(StateStoreException failure) {
+        log.error("[{}/{}] stops until its state is rebuilt", shared.self(), descriptor.shard(), failure);
+        if (health.storeFailed(failure.getMessage())) {
+            shared.reopen().accept(descriptor.groupId());
+        }
+        shared.executors().workers().execute(this::parked);
+    }
+
+    /** Called every few milliseconds, unless the replica is idle. */
     void tick(long nowNanos) {
         appends.expire(nowNanos);
         reads.expire(nowNanos);
@@ -331,6 +391,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     /** This replica leads and has applied what earlier leaders committed. */
     @Override
     public void leaderReady() {
+        activity().note();
         appends.leaderReady();
     }
 
@@ -347,6 +408,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public void leaderLost() {
+        activity().note();
         appends.leaderLost();
     }
 

@@ -16,7 +16,6 @@ import java.io.InterruptedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -109,14 +108,11 @@ final class SoleProcess implements AddressExchange.Owner {
     /** Of all shards here: as their configurations say, or as they were opened where there is none yet. */
     @Override
     public Collection<Peer> members() {
-        Set<Peer> members = new HashSet<>();
-        for (ShardDescriptor descriptor : lives.descriptors()) {
-            List<Peer> configured = lives.served()
-                    .find(descriptor)
-                    .map(hosted -> addresses.locate(hosted.shard().group().peers()))
-                    .orElse(List.of());
-            members.addAll(configured.isEmpty() ? addresses.locate(descriptor.peers()) : configured);
-        }
+        Set<Peer> members = lives.served().orderedMembers(replica -> {
+            List<Peer> configured = replica.group().peers();
+            return addresses.locate(configured.isEmpty() ? replica.descriptor().peers() : configured);
+        });
+        lives.withoutOrderedReplica().forEach(descriptor -> members.addAll(addresses.locate(descriptor.peers())));
         lives.served()
                 .multiMaster()
                 .forEach(replica -> members.addAll(replica.status().peers()));

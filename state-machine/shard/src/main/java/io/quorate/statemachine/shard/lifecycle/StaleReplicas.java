@@ -11,6 +11,7 @@ import io.quorate.wal.log.MembershipException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -55,11 +56,16 @@ final class StaleReplicas {
         if (checked == authority.facts() && ++rounds % ROUNDS_PER_CHECK != 0) {
             return;
         }
-        checked = authority.facts();
+        ClusterFacts facts = authority.facts();
+        Collection<HostedShard> replicas = checked == facts ? host.served().active() : host.all();
+        checked = facts;
         failures.keySet().removeIf(replica -> !isServed(replica));
         Executor background = host.executors().background();
-        for (HostedShard replica : host.all()) {
+        for (HostedShard replica : replicas) {
             Ruling ruling = authority.rule(replica);
+            if (ruling != Ruling.SERVE) {
+                host.served().wake(replica.descriptor().shard());
+            }
             if (mustGo(ruling) && leaving.add(replica)) {
                 CompletableFuture.completedFuture(replica)
                         .thenComposeAsync(
@@ -119,7 +125,7 @@ final class StaleReplicas {
     }
 
     private boolean isServed(HostedShard replica) {
-        return host.find(replica.descriptor().shard()).equals(Optional.of(replica));
+        return host.served().serves(replica);
     }
 
     private void failed(HostedShard replica, Throwable cause) {

@@ -206,4 +206,8 @@ public final class QueryRunner {
             refused.answer().completeExceptionally(closing());
         }
     }
+
+    boolean hasWaiters() {
+        return !queue.isEmpty() || !answered.isEmpty();
+    }
 }

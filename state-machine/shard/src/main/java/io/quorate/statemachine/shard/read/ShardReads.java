@@ -241,4 +241,12 @@ public final class ShardReads {
     public void close() {
         queries.close();
     }
+
+    /** Returns true while {@link #expire} has a deadline to watch. */
+    public boolean hasWaiters() {
+        return !waitingReads.isEmpty()
+                || state.appliedIndex().hasWaiters()
+                || state.appliedLsn().hasWaiters()
+                || queries.hasWaiters();
+    }
 }

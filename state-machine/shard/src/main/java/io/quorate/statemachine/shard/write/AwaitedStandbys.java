@@ -90,4 +90,8 @@ public final class AwaitedStandbys {
         ReadUnavailableException closed = new ReadUnavailableException(RejectReason.UNAVAILABLE, "the replica closed");
         reached.values().forEach(mark -> mark.fail(closed));
     }
+
+    boolean hasWaiters() {
+        return reached.values().stream().anyMatch(Watermark::hasWaiters);
+    }
 }

@@ -300,4 +300,8 @@ final class ConcernWaiter {
             }
         });
     }
+
+    synchronized boolean hasWaiters() {
+        return !rounds.isEmpty();
+    }
 }

@@ -376,4 +376,9 @@ public final class ShardAppends {
         concerns.close();
         standbys.close();
     }
+
+    /** Returns true while {@link #expire} has a deadline to watch. */
+    public boolean hasWaiters() {
+        return !batcher.isIdle() || concerns.hasWaiters() || standbys.hasWaiters();
+    }
 }

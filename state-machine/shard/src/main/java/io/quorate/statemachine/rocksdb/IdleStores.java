@@ -1,0 +1,94 @@
+package io.quorate.statemachine.rocksdb;
+
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreException;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Closes the RocksDB stores of a node that are not in use. Each opens again at its next use. Thread-safe. */
+public final class IdleStores {
+    /** This many stores cost little, so a node with few shards never waits for one to open. */
+    private static final int KEPT_OPEN = 16;
+
+    /** Above this, a thread that opens a store also closes one, so that closing keeps pace with a start or a sweep over all shards. */
+    private static final int MANY = 128;
+
+    /** Above this, a store gets no extra time for having been needed again. */
+    private static final int TOO_MANY = 1024;
+
+    private final Set<ReopeningStore> open = ConcurrentHashMap.newKeySet();
+    private final LongSupplier nanoTime;
+    private final BooleanSupplier diskFull;
+    private final int keptOpen;
+
+    /** @param diskFull no store is closed while this is true, because closing and opening both write */
+    public IdleStores(BooleanSupplier diskFull) {
+        this(System::nanoTime, diskFull, KEPT_OPEN);
+    }
+
+    IdleStores(LongSupplier nanoTime, BooleanSupplier diskFull, int keptOpen) {
+        this.nanoTime = nanoTime;
+        this.diskFull = diskFull;
+        this.keptOpen = keptOpen;
+    }
+
+    /**
+     * Takes over a store. Other kinds than RocksDB are returned as they are.
+     *
+     * @param failed is told if the store does not open again, after which every use of it fails
+     */
+    public StateStore manage(StateStore store, Consumer<StateStoreException> failed) {
+        if (!(store instanceof RocksDbStateStore rocks)) {
+            return store;
+        }
+        makeRoom();
+        ReopeningStore managed = new ReopeningStore(rocks, this, failed);
+        opened(managed);
+        return managed;
+    }
+
+    /** Closes the stores that have been unused for long enough. Call it about once a second, on a thread that may block. */
+    public void closeUnused() {
+        close(Integer.MAX_VALUE);
+    }
+
+    void makeRoom() {
+        if (open.size() > MANY) {
+            close(1);
+        }
+    }
+
+    private void close(int limit) {
+        long now = now();
+        boolean crowded = open.size() > TOO_MANY;
+        Iterator<ReopeningStore> due = open.stream()
+                .filter(store -> store.isDue(now, crowded))
+                .toList()
+                .iterator();
+        int closed = 0;
+        while (due.hasNext() && closed < limit && open.size() > keptOpen && !diskFull.getAsBoolean()) {
+            closed += due.next().suspend() ? 1 : 0;
+        }
+    }
+
+    /** Returns how many of the managed stores are open. */
+    public int openCount() {
+        return open.size();
+    }
+
+    long now() {
+        return nanoTime.getAsLong();
+    }
+
+    void opened(ReopeningStore store) {
+        open.add(store);
+    }
+
+    void closed(ReopeningStore store) {
+        open.remove(store);
+    }
+}

@@ -1,0 +1,106 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** The periodic work for a node's replicas. It runs on the node's timer thread, and must not block. */
+final class HostTicks {
+    /** The interval at which logs and applications are checked for progress. */
+    private static final long WATCH_SECONDS = 1;
+
+    /** The space that opening a shard may take on a disk that was full. */
+    private static final long REOPEN_BYTES = 16 << 20;
+
+    /** A tick visits every active shard, so ticks are at least this far apart for each: 250 ms with a thousand shards. */
+    private static final long TICK_NANOS_PER_SHARD = 250_000;
+
+    private final ShardHost host;
+    private final ShardLives lives;
+    private final DiskGuard disk;
+    private long tickDueNanos = System.nanoTime();
+    private long addressRevision;
+    private boolean wasFull;
+    private CompletableFuture<Void> closingStores = CompletableFuture.completedFuture(null);
+
+    HostTicks(ShardHost host, DiskGuard disk) {
+        this.host = host;
+        this.lives = host.lives();
+        this.disk = disk;
+    }
+
+    void start() {
+        ScheduledExecutorService timer = host.executors().scheduler();
+        String self = "[" + host.settings().self() + "] ";
+        PeriodicWork.start(
+                timer,
+                self + "periodic work",
+                this::tick,
+                host.settings().tick().toMillis(),
+                TimeUnit.MILLISECONDS);
+        PeriodicWork.start(
+                timer, self + "the check of the shards' progress", this::watch, WATCH_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void tick() {
+        long now = System.nanoTime();
+        if (now - tickDueNanos < 0) {
+            return;
+        }
+        List<ServedReplicas.Served> active = lives.served().activity().active();
+        tickDueNanos = now + active.size() * TICK_NANOS_PER_SHARD;
+        host.authority().exchange().noteAwake();
+        disk.look();
+        for (ServedReplicas.Served hosted : active) {
+            hosted.shard().tick(now);
+            if (hosted.shard().ranOutOfSpace()) {
+                lives.wantReopened(hosted.shard().descriptor().groupId());
+            }
+            checkpointIfDue(hosted, now);
+        }
+        for (MultiMasterReplica replica : lives.served().multiMaster()) {
+            if (replica.health().ranOutOfSpace()) {
+                lives.wantReopened(replica.descriptor().groupId());
+            }
+            if (replica.tick(now)) {
+                host.space().checkpoint(replica, replica.schedule());
+            }
+        }
+        if (disk.hasRoom(REOPEN_BYTES) && !host.soleProcess().isRefused() && lives.beginsReopening(now)) {
+            host.executors().background().execute(lives::reopenWanted);
+        }
+    }
+
+    private void watch() {
+        host.comparisons().tick();
+        host.damaged().tick();
+        long revision = host.addresses().revision();
+        boolean full = disk.isFull();
+        if (revision != addressRevision || full != wasFull) { // Both are part of every replica's status.
+            addressRevision = revision;
+            wasFull = full;
+            lives.served().all().forEach(hosted -> hosted.shard().activity().note());
+        }
+        long now = System.nanoTime();
+        lives.served().activity().check(now).forEach(idle -> checkpointIfDue(idle, now));
+        host.space().release();
+        if (closingStores.isDone()) {
+            closingStores = CompletableFuture.runAsync(
+                    host.idleStores()::closeUnused, host.executors().background());
+        }
+    }
+
+    private void checkpointIfDue(ServedReplicas.Served hosted, long nowNanos) {
+        if (hosted.checkpoints()
+                .isDue(
+                        hosted.shard().bytesSinceCheckpoint(),
+                        nowNanos,
+                        lives.served().all().size())) {
+            host.space().checkpoint(hosted.shard(), hosted.checkpoints());
+        }
+    }
+}
