@@ -59,6 +59,7 @@
     <zstd.version>1.5.7-28</zstd.version>
     <lz4.version>1.14.1</lz4.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <ycsb.version>0.17.0</ycsb.version>
     <junit.version>5.14.1</junit.version>
     <!-- 1.9.3 is the last release before the licence notice changed. -->
     <jqwik.version>1.9.3</jqwik.version>
@@ -122,6 +123,7 @@
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
+      <dependency><groupId>site.ycsb</groupId><artifactId>core</artifactId><version>${ycsb.version}</version></dependency>
 
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>

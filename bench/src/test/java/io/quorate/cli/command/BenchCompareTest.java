@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BenchCompareTest {
     private static final String SHORT =
@@ -29,6 +30,10 @@ class BenchCompareTest {
                 "compare --systems sofajraft --peer-build . | mvn -Ppeers",
                 "compare --systems etcd --state-machines none | without its store",
                 "compare --peer-election-timeout 5ms | from 100ms",
+                "compare --phases one --svg cold.svg | add cold to --phases",
+                "ycsb --systems sofajraft | raft, paxos or etcd",
+                "ycsb --workloads , | --workloads",
+                "ycsb --clients 5000 | at most 4096",
                 "growth --keys 10,1 | must not fall",
                 "growth --keys 1,2,3 --shards 1,2 | one for each step",
                 "growth --shards 10001 | up to 10000"
@@ -72,6 +77,46 @@ class BenchCompareTest {
 
         assertThat(result.at("/problems/0").asText()).contains("raft/none failed", "NoSuchOption");
         assertThat(result.at("/trials/1/loads/one/perSecond").asDouble()).isPositive();
+    }
+
+    @Test
+    @Tag("integration")
+    void eachRoundIsReportedAndTheirMedianIsPlotted(@TempDir Path reports) throws IOException {
+        Path plot = reports.resolve("cold.svg");
+        JsonNode result = bench(
+                "compare --systems sofajraft --state-machines none --phases cold --cold 1s --rounds 2 --peer-build peers/target --svg "
+                        + plot,
+                ExitCode.OK);
+
+        assertThat(result.path("trials")).hasSize(1);
+        assertThat(result.path("rounds").findValues("perSecond"))
+                .hasSize(2)
+                .contains(result.at("/trials/0/loads/cold/perSecond"));
+        assertThat(plot).content().contains("<polyline", "2 rounds");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "paxos", "etcd"})
+    @Tag("integration")
+    void ycsbVerifiesEveryReadOfItsFourWorkloads(String system) throws IOException {
+        assumeTrue(!system.equals("etcd") || PeerServers.etcdVersion().isPresent(), "etcd is not installed");
+        JsonNode trial = bench(
+                        "ycsb --keys 100 --clients 4 --warmup 0s --duration 500ms --systems " + system, ExitCode.OK)
+                .at("/trials/0");
+
+        assertThat(trial.findValuesAsText("name")).containsExactly("load", "a", "b", "c", "f");
+        assertThat(trial.at("/phases/0/writes/count").asLong()).isEqualTo(100);
+        assertThat(trial.at("/phases/3/verified").asLong()).isPositive();
+        assertThat(trial.path("phases"))
+                .allSatisfy(phase -> assertThat(phase.path("verified")).isEqualTo(phase.at("/reads/count")));
+    }
+
+    @Test
+    @Tag("integration")
+    void aProblemFailsTheYcsbCommand() throws IOException {
+        JsonNode result = bench("ycsb --systems raft --jvm-arg=-XX:+NoSuchOption", ExitCode.FAILED);
+
+        assertThat(result.at("/problems/0").asText()).contains("raft", "NoSuchOption");
     }
 
     @Test

@@ -39,6 +39,7 @@ class CommandAnswersTest {
             "quorate bench read",
             "quorate bench failover",
             "quorate bench compare",
+            "quorate bench ycsb",
             "quorate bench growth",
             "quorate bench idle",
             "quorate bench gossip",

@@ -152,6 +152,8 @@ class OptionValuesTest {
             Map.entry("--heap", List.of("0m", "-1m", "512", "much", "")),
             Map.entry("--jvm-arg", List.of("")),
             Map.entry("--json", FILES_TO_WRITE),
+            Map.entry("--svg", FILES_TO_WRITE),
+            Map.entry("--workloads", List.of("e", "")),
             Map.entry("--html", FILES_TO_WRITE),
             Map.entry("--input", FILES_TO_READ),
             Map.entry("--data-directory", List.of("/no/such/directory", "pom.xml", "target")),

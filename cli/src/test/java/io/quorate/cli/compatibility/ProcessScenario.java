@@ -32,6 +32,7 @@ final class ProcessScenario {
         cli.run(
                 "bench compare --systems paxos --state-machines rocksdb --cold 1s --duration 1s --transfers 1 --kills 1 --kill-interval 1s"
                         + SMALL);
+        cli.run("bench ycsb --systems paxos --workloads a --keys 100 --warmup 0s --duration 1s" + SMALL);
         cli.run("bench growth --consensus paxos --keys 100 --warmup 0s --duration 1s" + SMALL);
         cli.run("bench idle --consensus paxos --shards 1 --settle 0s --duration 1s" + SMALL);
         cli.run("bench gossip --entries 1000 --duration 1s" + SMALL);

@@ -11,17 +11,24 @@ import java.util.TreeMap;
 /**
  * A whole comparison, as it is written to JSON.
  *
+ * @param rounds the trials of each round, in the order in which they ran
  * @param conditions the method, and each difference that remains between the systems
  */
 public record CompareResult(
-        String startedAt, String machine, ComparePlan plan, List<TrialResult> trials, List<String> conditions) {
+        String startedAt, String machine, ComparePlan plan, List<List<TrialResult>> rounds, List<String> conditions) {
     /** One trial's figures in one phase, each divided by SOFAJRaft's with the same state machine. */
     public record Ratios(
             ComparedSystem system, ComparedState stateMachine, ComparePhase phase, Map<String, Double> figures) {}
 
+    /** The medians of the rounds, for each system and state machine. */
+    @JsonProperty
+    public List<TrialResult> trials() {
+        return TrialMedians.of(rounds);
+    }
+
     @JsonProperty
     public List<Ratios> ratiosToSofajraft() {
-        return trials.stream()
+        return trials().stream()
                 .flatMap(trial -> plan.phases().stream()
                         .map(phase -> new Ratios(trial.system(), trial.stateMachine(), phase, ratios(trial, phase))))
                 .filter(ratios -> !ratios.figures().isEmpty())
@@ -60,11 +67,11 @@ public record CompareResult(
     }
 
     public List<ComparedState> stateMachines() {
-        return trials.stream().map(TrialResult::stateMachine).distinct().toList();
+        return trials().stream().map(TrialResult::stateMachine).distinct().toList();
     }
 
     public List<TrialResult> trialsWith(ComparedState stateMachine) {
-        return trials.stream()
+        return trials().stream()
                 .filter(trial -> trial.stateMachine() == stateMachine)
                 .toList();
     }
@@ -73,7 +80,7 @@ public record CompareResult(
     @JsonProperty
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
-        for (TrialResult trial : trials) {
+        for (TrialResult trial : trials()) {
             String name = trial.system() + "/" + trial.stateMachine();
             trial.failures().forEach(failure -> problems.add(name + " failed: " + failure));
             if (trial.readBack().lost() > 0) {

@@ -54,7 +54,30 @@ public final class CompareTables {
                         List.of(trial.system().toString(), Figures.count(read.checked()), Figures.count(read.lost())));
             }
         }
-        return Stream.of(loads, gaps, reads).filter(table -> table.size() > 1).toList();
+        return Stream.of(loads, gaps, reads, rounds(result, state))
+                .filter(table -> table.size() > 1)
+                .toList();
+    }
+
+    /** Shows the spread that the medians hide. A single round needs no such table. */
+    private static List<List<String>> rounds(CompareResult result, ComparedState state) {
+        if (result.rounds().size() == 1) {
+            return List.of();
+        }
+        List<List<String>> rows = table("load", "system", "appends/s in each round");
+        for (ComparePhase phase :
+                result.plan().phases().stream().filter(ComparePhase::isLoad).toList()) {
+            for (TrialResult trial : result.trialsWith(state)) {
+                String rates = result.rounds().stream()
+                        .flatMap(List::stream)
+                        .filter(run -> run.system() == trial.system() && run.stateMachine() == state)
+                        .map(run -> run.loads().get(phase))
+                        .map(load -> load == null ? "failed" : Figures.count(load.perSecond()))
+                        .collect(Collectors.joining("; "));
+                rows.add(List.of(phase.title(), trial.system().toString(), rates));
+            }
+        }
+        return rows;
     }
 
     private static List<List<String>> table(String... headings) {

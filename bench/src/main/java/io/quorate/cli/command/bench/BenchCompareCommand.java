@@ -10,12 +10,14 @@ import io.quorate.cli.bench.compare.ComparedState;
 import io.quorate.cli.bench.compare.ComparedSystem;
 import io.quorate.cli.bench.compare.TrialResult;
 import io.quorate.cli.bench.peer.PeerServers;
+import io.quorate.cli.bench.report.ColdStartPlot;
 import io.quorate.cli.bench.report.ComparePage;
 import io.quorate.cli.bench.report.CompareTables;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,6 +51,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "  quorate bench compare --json compare.json --html compare.html",
+            "  quorate bench compare --state-machines rocksdb --phases cold --cold 180s --svg cold.svg",
             "  quorate bench compare --systems raft,sofajraft --state-machines rocksdb --phases cold,one"
         })
 final class BenchCompareCommand implements Callable<Integer> {
@@ -147,6 +150,23 @@ final class BenchCompareCommand implements Callable<Integer> {
             description = "Where the SOFAJRaft server was built. Default: bench/peers/target in the source tree.")
     private Path peers = Path.of(System.getenv().getOrDefault("QUORATE_HOME", ""), "bench", "peers", "target");
 
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "1",
+            converter = Converters.Count.class,
+            description =
+                    "How often the systems are measured in turn. The report gives the medians. Default: ${DEFAULT-VALUE} round.")
+    private int rounds;
+
+    @Option(
+            names = "--svg",
+            paramLabel = "FILE",
+            converter = Converters.OutputFile.class,
+            description =
+                    "Plot the cold phase's throughput with the first state machine to this file. Default: none is written.")
+    private Path svgFile;
+
     @Mixin
     private ReportOutput output;
 
@@ -173,8 +193,17 @@ final class BenchCompareCommand implements Callable<Integer> {
                 systems.contains(ComparedSystem.SOFAJRAFT)
                         && stateMachines.stream().noneMatch(ComparedSystem.SOFAJRAFT::supports),
                 "only raft and paxos run with memory: add rocksdb or none to --state-machines");
+        refuseIf(
+                svgFile != null && !phases.contains(ComparePhase.COLD),
+                "--svg plots the cold phase: add cold to --phases");
         CompareResult result = compare();
-        output.print(CompareTables.text(result), Output.toJson(result), () -> ComparePage.html(result));
+        try {
+            output.print(CompareTables.text(result), Output.toJson(result), () -> ComparePage.html(result));
+        } finally {
+            if (svgFile != null) {
+                Files.writeString(svgFile, ColdStartPlot.svg(result));
+            }
+        }
         return (result.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED).status();
     }
 
@@ -202,18 +231,43 @@ final class BenchCompareCommand implements Callable<Integer> {
             missing.values().forEach(output::progress);
             missing.values().forEach(reason -> conditions.add("Left out: " + reason + "."));
         }
+        if (rounds > 1) {
+            conditions.add(
+                    "Rounds: the systems ran " + rounds
+                            + " times in turn, on new servers. Each figure is the median of the rounds (the upper one of an even number),"
+                            + " including the longest gap, and ratios divide those medians. Errors and lost writes are totals.");
+        }
         String startedAt = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        List<List<TrialResult>> results = new ArrayList<>();
+        for (int round = 1; round <= rounds; round++) {
+            results.add(runRound(plan, chosen, round));
+        }
+        return new CompareResult(
+                startedAt,
+                Benchmark.machine() + ", " + Benchmark.storage(nodes.directory()),
+                plan,
+                results,
+                conditions);
+    }
+
+    private List<TrialResult> runRound(ComparePlan plan, List<ComparedSystem> chosen, int round)
+            throws IOException, InterruptedException {
+        String suffix = "";
+        if (rounds > 1) {
+            output.progress("round " + round + " of " + rounds);
+            suffix = "-round" + round;
+        }
         List<TrialResult> trials = new ArrayList<>();
         for (ComparedState state : new LinkedHashSet<>(stateMachines)) {
             for (ComparedSystem system : chosen) {
                 if (system.supports(state)) {
-                    String directory = nodes.directory(system + "-" + state).toString();
+                    String directory =
+                            nodes.directory(system + "-" + state + suffix).toString();
                     trials.add(new CompareTrial(system, state, plan, directory, nodes.keep()).run(output::progress));
                 }
             }
         }
-        return new CompareResult(
-                startedAt, Benchmark.machine() + ", " + Benchmark.storage(nodes.directory()), plan, trials, conditions);
+        return trials;
     }
 
     private Map<ComparedSystem, String> missing() throws IOException {
