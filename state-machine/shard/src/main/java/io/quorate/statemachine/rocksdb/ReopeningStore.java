@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -26,6 +27,7 @@ final class ReopeningStore implements StateStore {
     private static final int TIMEOUT_GROWTH = 4;
 
     private final IdleStores all;
+    private final BooleanSupplier quiet;
     private final Consumer<StateStoreException> failed;
     private final Function<Position, RocksDbStateStore> reopen;
     private final AtomicBoolean suspending = new AtomicBoolean();
@@ -36,7 +38,7 @@ final class ReopeningStore implements StateStore {
 
     private volatile long unusedSinceNanos;
 
-    /** Grows each time that the store is soon needed again, so that a slow, steady load keeps it open. */
+    /** Grows each time that a request soon needs the store again, so that a slow, steady load keeps it open. */
     private volatile long timeoutNanos = MIN_TIMEOUT_NANOS;
 
     // Guarded by this.
@@ -45,8 +47,10 @@ final class ReopeningStore implements StateStore {
     private int users;
     private long uses;
 
-    ReopeningStore(RocksDbStateStore first, IdleStores all, Consumer<StateStoreException> failed) {
+    ReopeningStore(
+            RocksDbStateStore first, IdleStores all, BooleanSupplier quiet, Consumer<StateStoreException> failed) {
         this.all = all;
+        this.quiet = quiet;
         this.failed = failed;
         this.reopen = first.reopener();
         this.position = first.position();
@@ -80,7 +84,7 @@ final class ReopeningStore implements StateStore {
         if (database.isEmpty() && ended.isEmpty()) {
             try {
                 database = Optional.of(reopen.apply(position));
-                timeoutNanos = all.now() - unusedSinceNanos < MAX_TIMEOUT_NANOS
+                timeoutNanos = !quiet.getAsBoolean() && all.now() - unusedSinceNanos < MAX_TIMEOUT_NANOS
                         ? Math.min(MAX_TIMEOUT_NANOS, TIMEOUT_GROWTH * timeoutNanos)
                         : MIN_TIMEOUT_NANOS;
                 used = true;

@@ -30,6 +30,7 @@ class IdleStoresTest {
 
     private final RocksDbStateStoreFactory factory = new RocksDbStateStoreFactory(RocksDbMemory.local());
     private final AtomicLong nanos = new AtomicLong();
+    private final AtomicBoolean quiet = new AtomicBoolean();
     private final AtomicBoolean full = new AtomicBoolean();
     private final IdleStores idle = new IdleStores(nanos::get, full::get, 0);
     private final List<StateStoreException> failures = new ArrayList<>();
@@ -41,7 +42,7 @@ class IdleStoresTest {
 
     @BeforeEach
     void open() {
-        store = idle.manage(factory.open(root.resolve("live"), Optional.empty()), failures::add);
+        store = idle.manage(factory.open(root.resolve("live"), Optional.empty()), quiet::get, failures::add);
         view = store.view(Keyspace.USER);
         States.put(store, 0, KEY, KEY);
     }
@@ -132,5 +133,14 @@ class IdleStoresTest {
         }
         writing.join();
         assertThat(States.all(view)).hasSize(200);
+    }
+
+    @Test
+    void backgroundWorkDoesNotKeepItOpen() {
+        quiet.set(true);
+        for (int i = 0; i < 3; i++) {
+            assertThat(openAfter(2)).isZero();
+            store.snapshot().close();
+        }
     }
 }

@@ -46,7 +46,7 @@ record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext
         ShardReplica shard = new ShardReplica(driver, engine.apply(driver), committed, node);
         driver.listen(shard);
         if (!descriptor.shard().equals(ShardId.METADATA)) { // The metadata must stay readable on a full disk.
-            state.manageStores(store -> idleStores.manage(store, shard::storeFailed));
+            state.manageStores(store -> idleStores.manage(store, health.activity()::isQuiet, shard::storeFailed));
         }
         return new ServedReplicas.Served(
                 shard,
