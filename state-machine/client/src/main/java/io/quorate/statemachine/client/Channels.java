@@ -3,6 +3,7 @@ package io.quorate.statemachine.client;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.net.TokenHeader;
+import io.quorate.statemachine.net.frames.FrameDialer;
 import io.quorate.statemachine.tls.FileKeyManager;
 import io.quorate.statemachine.tls.FileTrustManager;
 import java.util.List;
@@ -67,6 +68,7 @@ final class Channels {
                 .eventLoopGroup(loop)
                 .channelType(NettyUtils.getSocketChannelClass(loop.parent()))
                 .directExecutor()
+                .intercept(new FrameDialer(loop, tls, MAX_RESPONSE_BYTES))
                 .intercept(interceptors.apply(address))
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)

@@ -37,7 +37,7 @@ public final class ClientThreads implements AutoCloseable {
             throw new IllegalArgumentException("threads " + threads + " < 1");
         }
         try {
-            return new ClientThreads(NettyUtils.newEventLoopGroup("quorate-client", threads, true));
+            return new ClientThreads(NettyUtils.newEventLoopGroup("quorate-client", threads, false));
         } catch (NoClassDefFoundError | IncompatibleClassChangeError e) {
             throw RatisVersions.explain(e);
         }

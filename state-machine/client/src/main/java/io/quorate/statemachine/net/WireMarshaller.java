@@ -1,5 +1,6 @@
 package io.quorate.statemachine.net;
 
+import io.quorate.statemachine.net.frames.ReceivedBytes;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -25,7 +26,9 @@ final class WireMarshaller implements MethodDescriptor.Marshaller<WireMessage> {
     @Override
     public WireMessage parse(InputStream stream) {
         try {
-            byte[] bytes = stream instanceof KnownLength ? readKnown(stream) : stream.readAllBytes();
+            byte[] bytes = stream instanceof KnownLength && !(stream instanceof ReceivedBytes)
+                    ? readKnown(stream)
+                    : stream.readAllBytes();
             return WireMessage.of(Bytes.wrap(bytes));
         } catch (IOException e) {
             throw new UncheckedIOException("message could not be read from the transport", e);

@@ -109,9 +109,8 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
     }
 
     private void learnLoop() {
-        if (loop.isEmpty()) {
-            loop = Optional.ofNullable(ThreadExecutorMap.currentExecutor());
-        }
+        // The loop changes when the stream moves to frames.
+        loop = Optional.ofNullable(ThreadExecutorMap.currentExecutor());
     }
 
     /** Called by any thread, once for each request. */

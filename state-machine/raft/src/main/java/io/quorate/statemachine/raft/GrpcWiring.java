@@ -2,8 +2,12 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.net.TokenHeader;
+import io.quorate.statemachine.net.frames.Delivery;
+import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.raft.compat.RatisRoles;
+import io.quorate.statemachine.transport.EngineTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -12,6 +16,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.server.GrpcServices;
@@ -119,6 +124,28 @@ public final class GrpcWiring {
         return parameters;
     }
 
+    /** Returns a node's frames, offered to clients and to the engines of other nodes. */
+    static FramePort frames(boolean enabled, Optional<TlsFiles> tls) throws SSLException {
+        FramePort frames = new FramePort(
+                enabled,
+                tls.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(
+                                new FramePort.Contexts(ofServer(tls.get(), ClientAuth.OPTIONAL), ofClient(tls.get()))));
+        frames.serve(QuorateMethods.STREAM.getFullMethodName(), Delivery.EVENT_LOOP);
+        frames.serve(EngineTransport.STREAM_METHOD, Delivery.EVENT_LOOP);
+        return frames;
+    }
+
+    /** Puts frames below everything that the parameters mount. Nothing may be mounted afterwards. */
+    static void install(FramePort frames, Parameters parameters, RaftProperties properties) {
+        int maxMessageBytes =
+                GrpcConfigKeys.messageSizeMax(properties, unlogged -> {}).getSizeInt();
+        GrpcServices.Customizer mounted = GrpcConfigKeys.Server.servicesCustomizer(parameters);
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters, (builder, types) -> frames.install(mounted.customize(builder, types), maxMessageBytes));
+    }
+
     /** A channel to a node; the caller closes it. */
     public static ManagedChannel connect(String address, Optional<TlsFiles> tls) {
         return connect(address, tls, Optional.empty());
@@ -141,7 +168,10 @@ public final class GrpcWiring {
         if (tls.isEmpty()) {
             return builder.negotiationType(NegotiationType.PLAINTEXT).build();
         }
-        TlsFiles files = tls.get();
+        return builder.sslContext(ofClient(tls.get())).build();
+    }
+
+    private static SslContext ofClient(TlsFiles files) {
         try {
             SslContextBuilder context = GrpcSslContexts.forClient()
                     .trustManager(TlsManagers.trust(files))
@@ -149,7 +179,7 @@ public final class GrpcWiring {
             if (files.mutual()) {
                 context.keyManager(TlsManagers.keys(files));
             }
-            return builder.sslContext(context.build()).build();
+            return context.build();
         } catch (SSLException e) {
             throw new IllegalArgumentException("TLS files cannot be used: " + files + ": " + e.getMessage(), e);
         }

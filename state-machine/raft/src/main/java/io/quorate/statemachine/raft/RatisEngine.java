@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.compat.RatisGlobals;
 import io.quorate.statemachine.raft.compat.RatisRoles;
@@ -62,6 +63,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     private final HostConfig config;
     private final Supplier<GrpcServices.Customizer> services;
+    private final FramePort frames;
     private final HostContext host;
     private final RaftDirectory directory;
     private final LocalCalls calls = new LocalCalls();
@@ -78,7 +80,9 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     /** Null until {@link #listen} has built it. */
     private volatile RaftServer server;
 
-    RatisEngine(HostConfig config, Supplier<GrpcServices.Customizer> services, HostContext host) throws IOException {
+    RatisEngine(HostConfig config, Supplier<GrpcServices.Customizer> services, FramePort frames, HostContext host)
+            throws IOException {
+        this.frames = frames;
         this.config = config;
         this.services = services;
         this.host = host;
@@ -164,6 +168,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         InetSocketAddress address = GrpcWiring.listenAddress(config.address());
         GrpcConfigKeys.Server.setHost(properties, address.getHostString());
         GrpcConfigKeys.Server.setPort(properties, address.getPort());
+        GrpcWiring.install(frames, parameters, properties);
         return RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.self().toString()))
                 .setOption(RaftStorage.StartupOption.RECOVER)

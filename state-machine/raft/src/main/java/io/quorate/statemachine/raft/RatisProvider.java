@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.raft.compat.RatisCompatibility;
 import io.quorate.statemachine.shard.lifecycle.HostContext;
 import io.quorate.statemachine.shard.lifecycle.PortEngine;
@@ -14,7 +15,8 @@ import org.apache.ratis.grpc.server.GrpcServices;
  *
  * @param services further services for the node's port, asked for once before the port opens
  */
-record RatisProvider(HostConfig config, Supplier<GrpcServices.Customizer> services) implements PortEngine.Provider {
+record RatisProvider(HostConfig config, Supplier<GrpcServices.Customizer> services, FramePort frames)
+        implements PortEngine.Provider {
     @Override
     public String name() {
         return Consensus.RAFT.engine();
@@ -31,6 +33,6 @@ record RatisProvider(HostConfig config, Supplier<GrpcServices.Customizer> servic
     @Override
     public PortEngine start(HostContext host) throws IOException {
         RatisCompatibility.checkForNode();
-        return new RatisEngine(config, services, host);
+        return new RatisEngine(config, services, frames, host);
     }
 }

@@ -26,6 +26,7 @@ import org.apache.ratis.conf.RaftProperties;
  * @param sendDelay followers behind the fastest majority are sent entries at most once within it, and word of a commit waits for as long
  *     for an entry that takes it along. As much is added to an append when a follower of that majority stalls. From zero, which sends all at
  *     once, to a quarter of {@code electionTimeoutMin}
+ * @param frames whether busy streams move from gRPC to plain frames on the same port, where both ends can
  */
 public record RatisSettings(
         Duration electionTimeoutMin,
@@ -37,7 +38,8 @@ public record RatisSettings(
         int keptEntries,
         long keptBytes,
         BatchLimits batches,
-        Duration sendDelay) {
+        Duration sendDelay,
+        boolean frames) {
     /**
      * Room in a Raft entry around the records of a batch: our header ({@link io.quorate.wal.log.EntryBatch#HEADER_BYTES}), Ratis'
      * own fields, the frame in its log, and {@link WriteLimits#SHIPPING_BYTES}. Ratis deposes a leader for one byte too few.
@@ -65,6 +67,32 @@ public record RatisSettings(
                             + " of overhead do not fit an entry of " + appenderBytes
                             + "; Ratis' leader would step down on it");
         }
+    }
+
+    /** Creates settings with {@link #frames} on. */
+    public RatisSettings(
+            Duration electionTimeoutMin,
+            Duration electionTimeoutMax,
+            int segmentBytes,
+            int writeBufferBytes,
+            int appenderBytes,
+            int cachedSegmentBytes,
+            int keptEntries,
+            long keptBytes,
+            BatchLimits batches,
+            Duration sendDelay) {
+        this(
+                electionTimeoutMin,
+                electionTimeoutMax,
+                segmentBytes,
+                writeBufferBytes,
+                appenderBytes,
+                cachedSegmentBytes,
+                keptEntries,
+                keptBytes,
+                batches,
+                sendDelay,
+                true);
     }
 
     /** Few shards on machines of one network. */
@@ -116,17 +144,22 @@ public record RatisSettings(
 
     /** The same with other election timeouts: longer where machines are overloaded, at the price of a slower failover. */
     public RatisSettings withElectionTimeout(Duration min, Duration max) {
-        return with(min, max, batches, sendDelay);
+        return with(min, max, batches, sendDelay, frames);
     }
 
     /** The same with other limits of the write path. */
     public RatisSettings withBatches(BatchLimits limits) {
-        return with(electionTimeoutMin, electionTimeoutMax, limits, sendDelay);
+        return with(electionTimeoutMin, electionTimeoutMax, limits, sendDelay, frames);
     }
 
     /** The same with another {@link #sendDelay}. */
     public RatisSettings withSendDelay(Duration delay) {
-        return with(electionTimeoutMin, electionTimeoutMax, batches, delay);
+        return with(electionTimeoutMin, electionTimeoutMax, batches, delay, frames);
+    }
+
+    /** Returns these settings with {@link #frames} on or off. */
+    public RatisSettings withFrames(boolean enabled) {
+        return with(electionTimeoutMin, electionTimeoutMax, batches, sendDelay, enabled);
     }
 
     /**
@@ -190,7 +223,11 @@ public record RatisSettings(
     }
 
     private RatisSettings with(
-            Duration electionTimeoutMin, Duration electionTimeoutMax, BatchLimits batches, Duration sendDelay) {
+            Duration electionTimeoutMin,
+            Duration electionTimeoutMax,
+            BatchLimits batches,
+            Duration sendDelay,
+            boolean frames) {
         return new RatisSettings(
                 electionTimeoutMin,
                 electionTimeoutMax,
@@ -201,6 +238,7 @@ public record RatisSettings(
                 keptEntries,
                 keptBytes,
                 batches,
-                sendDelay);
+                sendDelay,
+                frames);
     }
 }

@@ -3,6 +3,8 @@ package io.quorate.statemachine.raft;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.net.SenderHeader;
+import io.quorate.statemachine.net.frames.Delivery;
+import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.apply.KeptLog;
 import io.quorate.statemachine.shard.apply.SkipMark;
@@ -29,6 +31,7 @@ import org.apache.ratis.grpc.server.GrpcServices;
  * services, preloading, and what is about single entries (held, parked, settled), which a node's own operations use.
  */
 public final class RatisShardHost implements ShardDirectory, AutoCloseable {
+    private final FramePort frames;
     private final ShardHost host;
     private final Preloads preloads;
 
@@ -65,7 +68,9 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
             Function<RatisShardHost, GrpcServices.Customizer> services,
             Optional<AddressExchange.Settings> exchange)
             throws IOException {
-        this.host = new ShardHost(settings(config, exchange), new RatisProvider(config, () -> services.apply(this)));
+        this.frames = GrpcWiring.frames(config.raft().frames(), config.tls());
+        this.host = new ShardHost(
+                settings(config, exchange, frames), new RatisProvider(config, () -> services.apply(this), frames));
         this.preloads = new Preloads(host.preloads());
         try {
             host.start();
@@ -84,7 +89,8 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         }
     }
 
-    private static HostSettings settings(HostConfig config, Optional<AddressExchange.Settings> exchange) {
+    private static HostSettings settings(
+            HostConfig config, Optional<AddressExchange.Settings> exchange, FramePort frames) {
         RatisSettings raft = config.raft();
         return new HostSettings(
                 config.cluster(),
@@ -107,7 +113,9 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                         address,
                         config.tls(),
                         Optional.empty(),
-                        List.of(SenderHeader.of(config.self().node()))),
+                        List.of(
+                                frames.dialer(Delivery.EVENT_LOOP),
+                                SenderHeader.of(config.self().node()))),
                 exchange);
     }
 
@@ -267,6 +275,8 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
     /** Stops serving, in order: no new appends, those in consensus answered, Ratis closed, whoever still waits is answered. */
     @Override
     public void close() throws IOException {
-        host.close();
+        try (frames) {
+            host.close();
+        }
     }
 }

@@ -37,6 +37,9 @@ public final class EngineTransport implements AutoCloseable {
     /** The name of the gRPC service. Its handlers never block, so a server may run them on its event loops. */
     public static final String SERVICE = EngineMethods.SERVICE;
 
+    /** The full name of the method that carries one-way messages. */
+    public static final String STREAM_METHOD = EngineMethods.STREAM.getFullMethodName();
+
     /** The limit for a message, a request and an answer. Sending more throws {@link IllegalArgumentException}. */
     public static final int MAX_MESSAGE_BYTES = 32 << 20;
 

@@ -1,0 +1,9 @@
+package io.quorate.statemachine.net.frames;
+
+/** The thread that reads a stream's frames and calls its listener. The call's executor is no longer used then. */
+public enum Delivery {
+    /** A shared event loop. The listener must not block. */
+    EVENT_LOOP,
+    /** A thread for this stream alone. The listener may block, but must not wait for the stream's other end. */
+    OWN_THREAD
+}

@@ -1,0 +1,171 @@
+package io.quorate.statemachine.net.frames;
+
+import java.io.ByteArrayInputStream;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One connection of frames. Any thread may send; everything else belongs to its event loop. */
+final class FrameSocket extends ChannelInboundHandlerAdapter {
+    /** The first byte of a connection. Neither HTTP nor TLS begins with it. */
+    static final byte PREFACE = (byte) 0xF1;
+
+    static final byte MESSAGE = 0;
+    static final byte TICKET = 1;
+    static final byte ACCEPT = 2;
+    static final byte START = 3;
+    static final byte END = 4;
+
+    static final int HEADER_BYTES = 5;
+    static final Metadata.Key<String> VERSION_HEADER =
+            Metadata.Key.of("quorate-frames", Metadata.ASCII_STRING_MARSHALLER);
+    static final Metadata.Key<String> TICKET_HEADER =
+            Metadata.Key.of("quorate-frames-ticket", Metadata.ASCII_STRING_MARSHALLER);
+    static final String VERSION = "1";
+
+    private static final Logger log = LoggerFactory.getLogger(FrameSocket.class);
+    private static final int HANDSHAKE_BYTES = 64;
+    private static final int HANDSHAKE_SECONDS = 10;
+
+    /** Takes the first frame, and either attaches the socket to a stream or closes it. */
+    interface Handshake {
+        void received(FrameSocket socket, byte kind, byte[] content);
+    }
+
+    private final NioSocketChannel channel;
+    private final FrameOutput output;
+    private final Handshake handshake;
+    private final Future<?> handshakeTimeout;
+    private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
+
+    /** Null during the handshake. */
+    private FrameStream<?, ?> stream;
+    /** Null between frames. */
+    private byte[] content;
+
+    private int filled;
+    private boolean discarding;
+
+    /** @param channel registered and connected, with its preface already sent or read */
+    FrameSocket(NioSocketChannel channel, Optional<SslHandler> tls, Handshake handshake) {
+        this.channel = channel;
+        this.handshake = handshake;
+        this.output = new FrameOutput(channel, tls.isEmpty(), () -> stream.writable());
+        this.handshakeTimeout = channel.eventLoop().schedule(this::close, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+        tls.ifPresentOrElse(channel.pipeline()::addLast, () -> channel.config().setAllocator(ReadBuffer.INSTANCE));
+        channel.pipeline().addLast(this);
+    }
+
+    NioSocketChannel channel() {
+        return channel;
+    }
+
+    FrameOutput output() {
+        return output;
+    }
+
+    void send(byte kind, byte... bytes) {
+        output.send(kind, new ByteArrayInputStream(bytes));
+    }
+
+    void attach(FrameStream<?, ?> owner) {
+        stream = owner;
+        discarding = false;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf input = (ByteBuf) message;
+        try {
+            ByteBuffer bytes = input.nioBuffer();
+            while (!discarding && bytes.hasRemaining()) {
+                read(bytes);
+            }
+        } finally {
+            input.release();
+        }
+        if (stream != null) {
+            stream.deliver();
+        }
+    }
+
+    private void read(ByteBuffer input) {
+        if (content == null) {
+            while (header.hasRemaining() && input.hasRemaining()) {
+                header.put(input.get());
+            }
+            if (header.hasRemaining()) {
+                return;
+            }
+            int length = header.clear().getInt(1);
+            int limit = stream == null ? HANDSHAKE_BYTES : stream.maxMessageBytes();
+            if (length < 0 || length > limit) {
+                refuse(length, limit);
+                return;
+            }
+            content = new byte[length];
+            filled = 0;
+        }
+        int count = Math.min(input.remaining(), content.length - filled);
+        input.get(content, filled, count);
+        filled += count;
+        if (filled == content.length) {
+            byte[] whole = content;
+            content = null;
+            if (stream == null) {
+                discarding = true;
+                handshakeTimeout.cancel(false);
+                handshake.received(this, header.get(0), whole);
+            } else {
+                stream.received(header.get(0), whole);
+            }
+        }
+    }
+
+    private void refuse(int length, int limit) {
+        discarding = true;
+        if (stream == null) {
+            close();
+        } else {
+            stream.fail(Status.RESOURCE_EXHAUSTED.withDescription(
+                    "a message of " + Integer.toUnsignedString(length) + " bytes is above the limit of " + limit));
+        }
+    }
+
+    /** Drops all further input. Closing with unread input would reset the connection, and could lose what was sent. */
+    void discardInput() {
+        discarding = true;
+        channel.config().setAutoRead(true);
+    }
+
+    void close() {
+        discarding = true;
+        output.flush();
+        channel.close();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        handshakeTimeout.cancel(false);
+        if (stream != null) {
+            stream.disconnected();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        log.debug("the frame connection with {} failed", channel.remoteAddress(), cause);
+        discarding = true;
+        channel.close();
+    }
+}

@@ -1,0 +1,20 @@
+/**
+ * Moves the messages of a busy gRPC stream to a socket of plain frames on the same port. The call stays open, so its interceptors see
+ * every message, and it still carries the headers and the final status. API: internal.
+ *
+ * <pre>
+ * caller                                        node
+ *   gRPC: header quorate-frames: 1        -&gt;
+ *                                         &lt;-    gRPC: header quorate-frames-ticket
+ *   new socket: 0xF1, TLS if any, TICKET  -&gt;
+ *                                         &lt;-    ACCEPT
+ *   START, MESSAGE ..., END               -&gt;
+ *                                         &lt;-    START, MESSAGE ..., END
+ *
+ * frame = kind:int8 length:int32 bytes
+ * </pre>
+ *
+ * Messages flow over gRPC until START, which holds their number, so their order is kept. A failure before START leaves the stream on
+ * gRPC. A later one ends the call as a broken connection would.
+ */
+package io.quorate.statemachine.net.frames;
