@@ -57,6 +57,9 @@ http: 127.0.0.1:7101
 # That saves messages and fsyncs; an append takes up to as much longer when a follower of that majority stalls. 0ms sends all at once.
 # sendDelay: 10ms
 
+# Busy streams move from gRPC to plain frames on a second connection to the same port. With false, this node uses only gRPC.
+# frames: true
+
 # How fast nodes suspect each other in 'quorate members': lan probes every second, wan every five. Use the same on all nodes.
 # membership: lan
 

@@ -105,6 +105,7 @@ public final class ConfigFile {
                 .orElse(DaemonConfig.DEFAULT_DRAIN);
         Duration sendDelay = root.optional("sendDelay", DurationText.within(Duration.ZERO, preset.mostSendDelay()))
                 .orElse(preset.sendDelay());
+        boolean frames = root.flag("frames", true);
         MembershipPreset membership =
                 root.optional("membership", ConfigFile::membership).orElse(MembershipPreset.LAN);
         MetricsLevel metrics = root.optional("metrics", ConfigFile::metrics).orElse(MetricsLevel.FULL);
@@ -140,6 +141,7 @@ public final class ConfigFile {
                 metrics,
                 drain,
                 sendDelay,
+                frames,
                 membership,
                 seeds,
                 bootstrap));

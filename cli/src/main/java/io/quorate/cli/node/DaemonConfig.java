@@ -40,6 +40,7 @@ import java.util.Optional;
  * @param metrics how much {@code /metrics} shows of each replica
  * @param drain for how long a stop may hand over what the node leads, 1 ms to 1 h
  * @param sendDelay as {@link io.quorate.statemachine.raft.RatisSettings#sendDelay}
+ * @param frames as {@link io.quorate.statemachine.raft.RatisSettings#frames}
  * @param membership timings of the membership protocol
  * @param seeds where it looks for the nodes of its cluster, besides their last known addresses
  * @param bootstrap the initial peers and shards, if the cluster forms itself
@@ -67,6 +68,7 @@ public record DaemonConfig(
         MetricsLevel metrics,
         Duration drain,
         Duration sendDelay,
+        boolean frames,
         MembershipPreset membership,
         List<String> seeds,
         Optional<BootstrapPlan> bootstrap) {

@@ -80,7 +80,10 @@ public final class NodeDaemon implements AutoCloseable {
                 .listen(config.listen().toString())
                 .applications(applications)
                 .memory(config.preset().memory(config.memoryBytes()))
-                .raft(config.preset().raft(config.limits()).withSendDelay(config.sendDelay()))
+                .raft(config.preset()
+                        .raft(config.limits())
+                        .withSendDelay(config.sendDelay())
+                        .withFrames(config.frames()))
                 .checkpointEvery(
                         config.checkpoints().interval(), config.checkpoints().logBytes())
                 .diskReserveBytes(config.diskReserveBytes())

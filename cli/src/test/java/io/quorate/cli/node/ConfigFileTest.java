@@ -83,6 +83,7 @@ class ConfigFileTest {
                 diskReserve: 1GiB
                 drain: 250ms
                 sendDelay: 0ms
+                frames: false
                 membership: wan
                 metrics: lean
                 promoteStandbysAfter: 90s
@@ -108,6 +109,7 @@ class ConfigFileTest {
         assertThat(config.diskReserveBytes()).isEqualTo(1 << 30);
         assertThat(config.drain()).isEqualTo(Duration.ofMillis(250));
         assertThat(config.sendDelay()).isZero();
+        assertThat(config.frames()).isFalse();
         assertThat(config.membership()).isEqualTo(MembershipPreset.WAN);
         assertThat(config.metrics()).isEqualTo(MetricsLevel.LEAN);
         assertThat(config.promoteStandbysAfter()).contains(Duration.ofSeconds(90));

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One client's stream. Messages are asked for one by one, and only while the client has credit left, so that what a stream
  * holds is bounded by its credit and one message. Answers are written by the stream's event loop: those that complete until it
- * gets to it, or while the transport is not ready, share a message.
+ * gets to it, or while the transport is not ready, share a message. The answer to a lone request is written by the thread
+ * that completes it, which saves a wake-up.
  *
  * <p>Threads: the listener's methods are called one at a time by the transport; {@link #answer} by any thread.
  */
@@ -33,6 +34,7 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
     private static final int MAX_ANSWER_BYTES = 1 << 20;
 
     private final ServerCall<WireMessage, WireMessage> call;
+    private final ServedShards shards;
     private final StreamLimits limits;
     private final RequestHandler handler;
     private final AnswerQueue queue = new AnswerQueue();
@@ -46,7 +48,7 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
 
     private final List<Answer> unwritten = new ArrayList<>();
     /** Invariant: requests that were handled and whose answer was not given to the transport. */
-    private int outstanding;
+    private volatile int outstanding;
 
     private long outstandingBytes;
     private boolean paused;
@@ -56,6 +58,7 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
 
     ClientStream(ServerCall<WireMessage, WireMessage> call, ServedShards shards) {
         this.call = call;
+        this.shards = shards;
         this.limits = shards.limits();
         this.results = new ResultRoom(shards);
         this.handler = new RequestHandler(shards, results, CallAccess.of(call), this::answer);
@@ -122,14 +125,16 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
 
     private void wakeWriter() {
         Optional<Executor> executor = loop;
-        if (executor.isEmpty()) {
-            write();
-            return;
-        }
         try {
-            executor.get().execute(this::write);
+            if (executor.isEmpty() || (outstanding == 1 && !shards.answerInBurst())) {
+                write();
+            } else {
+                executor.get().execute(this::write);
+            }
         } catch (RejectedExecutionException stopped) {
             LOG.debug("answers of a stream are dropped, since its event loop has stopped", stopped);
+        } catch (RuntimeException failure) { // It must not reach the shard's thread.
+            LOG.warn("cannot write an answer to a client", failure);
         }
     }
 
@@ -141,17 +146,21 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
 
     /** Writes what is answered, as long as the transport is ready; {@link #onReady} goes on. */
     private void write() {
+        boolean resume = false;
         synchronized (lock) {
             while (!closed && call.isReady() && !nextAnswers().isEmpty()) {
                 writeMessage();
             }
             if (paused && !closed && outstanding < limits.maxRequests() && outstandingBytes < limits.maxBytes()) {
                 paused = false;
-                call.request(1);
+                resume = true;
             }
             if (halfClosed && !closed && outstanding == 0) {
                 close(Status.OK);
             }
+        }
+        if (resume) { // gRPC may deliver at once, and no shard may be called under the lock.
+            call.request(1);
         }
     }
 

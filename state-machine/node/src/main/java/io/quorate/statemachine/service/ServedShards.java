@@ -6,11 +6,14 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** What the streams of a node share: who serves, what is served, and how much may be in work. Thread-safe. */
 final class ServedShards {
+    private static final long BURST_NANOS = 100_000;
+
     private final ServedNode identity;
     private final ShardDirectory directory;
     private final ShardLocator locator;
     private final StreamLimits limits;
     private final AtomicLong bytesInWork = new AtomicLong();
+    private volatile long answeredNanos = System.nanoTime() - BURST_NANOS;
 
     ServedShards(ServedNode identity, ShardDirectory directory, ShardLocator locator, StreamLimits limits) {
         this.identity = Objects.requireNonNull(identity, "identity");
@@ -50,5 +53,12 @@ final class ServedShards {
 
     long bytesInWork() {
         return bytesInWork.get();
+    }
+
+    /** Records an answer to a lone request. Returns true if another came just before, so the event loops should share the writing. */
+    boolean answerInBurst() {
+        long previous = answeredNanos;
+        answeredNanos = System.nanoTime();
+        return answeredNanos - previous < BURST_NANOS;
     }
 }
