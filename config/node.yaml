@@ -66,7 +66,7 @@ http: 127.0.0.1:7101
 # How much /metrics shows of each replica: full, or lean (about 40 series, for many shards).
 # metrics: full
 
-# Caches and write buffers of all shards together; while the disk is behind, up to 1.6 times as much.
+# Caches and write buffers of all shards together; while the disk is behind, up to 1.7 times as much.
 # memory: 224MiB
 
 # Appends are refused while less than this is free where the data directory lies, and the node is not ready.

@@ -83,7 +83,7 @@ class DiskSpaceCommandTest {
     private List<Path> largeTables() throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> !file.startsWith(directory.resolve("n3"))
-                            && file.toString().endsWith(".sst")
+                            && file.toString().matches(".*\\.(sst|blob)")
                             && file.toFile().length() > VALUE_BYTES)
                     .toList();
         }

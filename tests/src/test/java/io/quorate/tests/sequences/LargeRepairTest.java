@@ -68,7 +68,7 @@ class LargeRepairTest {
 
             long began = System.nanoTime();
             start(2);
-            Reply reply = Reply.of("repair --server " + addresses[0]);
+            Reply reply = Reply.of("repair --scrub --server " + addresses[0]);
             System.out.println(MEBIBYTES + " MiB, from the restart until repaired: "
                     + Duration.ofNanos(System.nanoTime() - began));
 

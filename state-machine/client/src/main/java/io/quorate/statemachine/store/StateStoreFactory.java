@@ -2,6 +2,7 @@ package io.quorate.statemachine.store;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Opens stores. A node may open those of several shards at once, on threads of its own. */
@@ -31,4 +32,19 @@ public interface StateStoreFactory {
      * @throws StateStoreException with a {@link io.quorate.wal.log.CorruptFormatException} as its cause if the checkpoint is damaged
      */
     default void verify(Path checkpoint, LongConsumer bytesRead) {}
+
+    /**
+     * As {@link #open}, but may leave parts of the checkpoint unread. The store must then check each part before it returns anything from it.
+     * After a read of the latest user keys has failed, it must refuse writes, because the application may have caught that failure.
+     *
+     * @param onDamage is told of damage that the open store finds, on the thread that found it
+     */
+    default StateStore resume(Path live, Optional<Path> checkpoint, Consumer<StateStoreException> onDamage) {
+        return open(live, checkpoint);
+    }
+
+    /** Returns whether {@link #resume} leaves parts of this checkpoint unread, so that the caller has to {@link #verify} it later. */
+    default boolean defersChecks(Path checkpoint) {
+        return false;
+    }
 }

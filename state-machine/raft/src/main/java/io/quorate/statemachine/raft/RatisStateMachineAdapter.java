@@ -303,7 +303,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        checkpoints.reload();
+        checkpoints.reloadReceived();
         driver.finishInstall(() -> {
             durability.log().snapshotInstalled();
             getLifeCycle().transition(LifeCycle.State.STARTING);

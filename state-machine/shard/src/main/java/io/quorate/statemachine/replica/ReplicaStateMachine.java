@@ -6,6 +6,7 @@ import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.apply.RecentOutcomes;
 import io.quorate.wal.apply.SessionLimits;
@@ -13,6 +14,7 @@ import io.quorate.wal.apply.SystemState;
 import io.quorate.wal.apply.WriterSessions;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
@@ -352,12 +354,22 @@ public final class ReplicaStateMachine {
                 recentOutcomes.hadNoEffect(entry.lsn());
             }
         } catch (RuntimeException | Error e) { // of the application
+            rethrowDamage(e);
             throw new ApplyFailedException(application.name(), entry, e);
         }
         if (result.refused()) {
             transaction.rollback();
         }
         return result;
+    }
+
+    /** A damaged store is not the entry's fault, so the entry must not be offered for skipping. */
+    private static void rethrowDamage(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof StateStoreException ofStore && ofStore.getCause() instanceof CorruptFormatException) {
+                throw ofStore;
+            }
+        }
     }
 
     /** Writer sessions that are open after the last batch applied. */

@@ -11,6 +11,9 @@ import java.util.function.LongConsumer;
 
 /** A checkpoint on disk, to be verified and brought into a live directory. Changes nothing in it. */
 final class CheckpointReader {
+    /** Reading a file up to this size costs little more than opening it. */
+    private static final long SMALL_BYTES = 256 << 10;
+
     private final Path directory;
     private final CheckpointManifest manifest;
 
@@ -31,10 +34,25 @@ final class CheckpointReader {
     static CheckpointReader verify(Path directory, LongConsumer bytesRead) {
         CheckpointManifest manifest = readManifest(directory);
         for (FileEntry file : manifest.files()) {
-            verify(directory.resolve(file.name()), file);
+            verify(directory.resolve(file.name()), file, true);
             bytesRead.accept(file.sizeBytes());
         }
         return new CheckpointReader(directory, manifest);
+    }
+
+    /** As {@link #verify(Path)}, but checks only the sizes of large tables and blob files. RocksDB checks each block or value that it reads. */
+    static CheckpointReader skim(Path directory) {
+        CheckpointManifest manifest = readManifest(directory);
+        manifest.files().forEach(file -> verify(directory.resolve(file.name()), file, !isSkimmed(file)));
+        return new CheckpointReader(directory, manifest);
+    }
+
+    static boolean hasSkimmedFiles(Path directory) {
+        return readManifest(directory).files().stream().anyMatch(CheckpointReader::isSkimmed);
+    }
+
+    private static boolean isSkimmed(FileEntry file) {
+        return isImmutable(file.name()) && file.sizeBytes() > SMALL_BYTES;
     }
 
     private static CheckpointManifest readManifest(Path directory) {
@@ -51,7 +69,7 @@ final class CheckpointReader {
         }
     }
 
-    private static void verify(Path path, FileEntry expected) {
+    private static void verify(Path path, FileEntry expected, boolean readsContent) {
         try {
             if (!Files.isRegularFile(path)) {
                 throw StoreErrors.damaged(path, "is missing");
@@ -59,6 +77,9 @@ final class CheckpointReader {
             long size = Files.size(path);
             if (size != expected.sizeBytes()) {
                 throw StoreErrors.damaged(path, "has " + size + " bytes, written were " + expected.sizeBytes());
+            }
+            if (!readsContent) {
+                return;
             }
             int crc = DirectIo.crc32c(path);
             if (crc != expected.crc32c()) {
@@ -87,8 +108,8 @@ final class CheckpointReader {
         }
     }
 
-    /** True for tables, which RocksDB never changes once written. */
+    /** True for tables and blob files, which RocksDB never changes once written. */
     static boolean isImmutable(String name) {
-        return name.endsWith(".sst");
+        return name.endsWith(".sst") || name.endsWith(BlobFiles.SUFFIX);
     }
 }

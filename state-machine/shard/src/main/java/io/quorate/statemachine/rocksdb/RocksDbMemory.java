@@ -4,7 +4,7 @@ package io.quorate.statemachine.rocksdb;
  * Native memory and threads that all stores of a factory share, so that a process stays within its budget whatever the number
  * of shards.
  *
- * @param totalBytes of block cache and memtables; at least 8 MiB
+ * @param totalBytes of block cache and memtables; at least 8 MiB. Reading values of 256 KiB or more fills a further cache, an eighth as large
  * @param writeBuffersBytes of {@code totalBytes} that the memtables of all shards may take together before they are flushed, three quarters at
  *     most; while the disk is behind they may have twice as much. The rest is for blocks: without it, reads would go to the disk for each
  *     filter and index

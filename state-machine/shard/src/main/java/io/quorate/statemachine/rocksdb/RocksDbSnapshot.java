@@ -14,7 +14,6 @@ import org.rocksdb.Snapshot;
 final class RocksDbSnapshot implements StateSnapshot, RocksDbView.Lease {
     private final RocksDbStateStore store;
     private final StoreDatabase database;
-    private final Path directory;
     private final NativeGuard guard;
     private final Snapshot snapshot;
     private final ReadOptions options;
@@ -24,7 +23,6 @@ final class RocksDbSnapshot implements StateSnapshot, RocksDbView.Lease {
     RocksDbSnapshot(RocksDbStateStore store, StoreDatabase database, Path directory) throws RocksDBException {
         this.store = store;
         this.database = database;
-        this.directory = directory;
         this.guard = new NativeGuard("snapshot of state store " + directory);
         this.snapshot = database.db().getSnapshot();
         this.options = new ReadOptions().setSnapshot(snapshot);
@@ -43,7 +41,8 @@ final class RocksDbSnapshot implements StateSnapshot, RocksDbView.Lease {
 
     @Override
     public StateView view(Keyspace keyspace) {
-        return new RocksDbView(database, directory, keyspace, this, options, Optional.of(snapshot));
+        return new RocksDbView(
+                database, cause -> store.failed("reading", cause), keyspace, this, options, Optional.of(snapshot));
     }
 
     @Override

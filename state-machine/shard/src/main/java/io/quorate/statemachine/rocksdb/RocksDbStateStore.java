@@ -8,10 +8,12 @@ import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.wal.io.DiskErrors;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rocksdb.RocksDBException;
 
@@ -19,21 +21,29 @@ import org.rocksdb.RocksDBException;
  * A replica's state in a RocksDB that keeps no log of its own. One thread writes; anything else comes from any thread, closing
  * included.
  */
-final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
+final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, CompactionPace.Backlog {
+    private static final long PACE_EVERY_BYTES = 1 << 20;
+
     private final StoreDatabase database;
     private final Path directory;
     private final WriteBufferBudget budget;
+    private final CompactionPace pace;
     private final CheckpointWriter checkpoints;
     private final Runnable onClosed;
     private Function<Position, RocksDbStateStore> reopener;
     private final NativeGuard guard;
     /** Owned by the thread that writes. */
     private final BatchEncoder encoder = new BatchEncoder();
+    /** Owned by the thread that writes. */
+    private long bytesSincePaced;
 
+    private volatile boolean reclaiming;
     private final Set<RocksDbSnapshot> snapshots = ConcurrentHashMap.newKeySet();
     private volatile Position position;
-    /** The write or flush that failed: what it left is unknown, so no write follows it. */
+    /** The write, flush or read by the application that failed: what it left is unknown, so no write follows it. */
     private volatile StateStoreException failure;
+
+    private volatile Consumer<StateStoreException> onDamage = damage -> {};
 
     /**
      * Takes over the database.
@@ -52,11 +62,28 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
         this.database = database;
         this.directory = directory;
         this.budget = shared.budget();
+        this.pace = shared.pace();
         this.position = position;
         this.onClosed = onClosed;
         this.guard = new NativeGuard("state store " + directory);
         this.checkpoints = new CheckpointWriter(shared, database.db(), directory, inherited);
         budget.add(this);
+        pace.update(this);
+    }
+
+    void reportDamageTo(Consumer<StateStoreException> listener) {
+        onDamage = listener;
+    }
+
+    StateStoreException failed(String doing, RocksDBException cause) {
+        return reported(StoreErrors.failed(doing, directory, cause));
+    }
+
+    private StateStoreException reported(StateStoreException problem) {
+        if (DiskErrors.isPermanentDamage(problem)) {
+            onDamage.accept(problem);
+        }
+        return problem;
     }
 
     /** Sets what opens the same directory again after the close, at the position that it must hold. */
@@ -66,7 +93,11 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
     }
 
     Function<Position, RocksDbStateStore> reopener() {
-        return reopener;
+        Consumer<StateStoreException> listener = onDamage;
+        return reopener.andThen(reopened -> {
+            reopened.reportDamageTo(listener);
+            return reopened;
+        });
     }
 
     /** Flushes, and returns true if a close would lose neither an earlier write nor the work of a compaction. */
@@ -78,7 +109,7 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
             database.flush(true);
             return !database.isCompacting();
         } catch (RocksDBException e) {
-            failure = StoreErrors.failed("flushing", directory, e);
+            failure = failed("flushing", e);
             return false;
         } finally {
             guard.exit();
@@ -96,7 +127,16 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
 
     @Override
     public StateView view(Keyspace keyspace) {
-        return new RocksDbView(database, directory, keyspace, guard);
+        return new RocksDbView(database, cause -> readFailed(keyspace, cause), keyspace, guard);
+    }
+
+    /** An application that catches the failure in apply reaches an outcome that no other replica has, which must not be stored. */
+    private StateStoreException readFailed(Keyspace keyspace, RocksDBException cause) {
+        StateStoreException problem = failed("reading", cause);
+        if (keyspace == Keyspace.USER) {
+            failure = problem;
+        }
+        return problem;
     }
 
     @Override
@@ -107,7 +147,7 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
             snapshots.add(snapshot);
             return snapshot;
         } catch (RocksDBException e) {
-            throw StoreErrors.failed("taking a snapshot of", directory, e);
+            throw failed("taking a snapshot of", e);
         } finally {
             guard.exit();
         }
@@ -143,8 +183,13 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
             database.write(batch, encoded);
             position = newPosition;
             budget.wrote(encoded.length);
+            bytesSincePaced += encoded.length;
+            if (bytesSincePaced >= PACE_EVERY_BYTES) {
+                bytesSincePaced = 0;
+                pace.update(this);
+            }
         } catch (RocksDBException e) {
-            failure = StoreErrors.failed("writing to", directory, e);
+            failure = failed("writing to", e);
             throw failure;
         } finally {
             guard.exit();
@@ -175,6 +220,21 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
     }
 
     @Override
+    public int waitingTables() {
+        if (!guard.tryEnter()) {
+            return 0;
+        }
+        try {
+            return reclaiming ? Integer.MAX_VALUE : database.levelZeroTables() - SharedMemory.MERGED_TABLES;
+        } catch (RocksDBException e) {
+            failure = StoreErrors.failed("counting the tables of", directory, e);
+            return 0;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
     public boolean isFlushing() {
         if (!guard.tryEnter()) {
             return true;
@@ -196,8 +256,9 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
         }
         try {
             database.flush(wait);
+            pace.update(this);
         } catch (RocksDBException e) {
-            failure = StoreErrors.failed("flushing", directory, e);
+            failure = failed("flushing", e);
         } finally {
             guard.exit();
         }
@@ -208,7 +269,13 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
         guard.enter();
         try {
             checkNotFailed();
+            pace.update(this);
+            database.blobs().adjustCollection();
             return checkpoints.write(target, this::checkNotFailed);
+        } catch (StateStoreException e) {
+            throw reported(e);
+        } catch (RocksDBException e) {
+            throw failed("collecting the garbage of", e);
         } finally {
             guard.exit();
         }
@@ -231,10 +298,13 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder {
         guard.enter();
         try {
             checkNotFailed();
+            reclaiming = true;
+            pace.update(this);
             database.reclaim(budgetBytes);
         } catch (RocksDBException e) {
-            throw StoreErrors.failed("compacting", directory, e);
+            throw failed("compacting", e);
         } finally {
+            reclaiming = false;
             guard.exit();
         }
     }

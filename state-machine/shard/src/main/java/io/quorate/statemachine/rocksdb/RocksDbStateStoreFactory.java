@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.rocksdb.RocksDBException;
 
@@ -45,7 +46,25 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
      */
     @Override
     public StateStore open(Path live, Optional<Path> checkpoint) {
-        return open(live, checkpoint, false);
+        return open(live, checkpoint.map(CheckpointReader::verify), false);
+    }
+
+    @Override
+    public StateStore resume(Path live, Optional<Path> checkpoint, Consumer<StateStoreException> onDamage) {
+        Optional<CheckpointReader> skimmed = checkpoint.map(CheckpointReader::skim);
+        try {
+            RocksDbStateStore store = open(live, skimmed, false);
+            store.reportDamageTo(onDamage);
+            return store;
+        } catch (StateStoreException e) {
+            checkpoint.ifPresent(CheckpointReader::verify); // If damage is the cause, this names the checkpoint's file.
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean defersChecks(Path checkpoint) {
+        return CheckpointReader.hasSkimmedFiles(checkpoint);
     }
 
     @Override
@@ -53,13 +72,13 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
         return new LoadingStore(open(live, Optional.empty(), true));
     }
 
-    private RocksDbStateStore open(Path live, Optional<Path> checkpoint, boolean toLoad) {
+    private RocksDbStateStore open(Path live, Optional<CheckpointReader> checkpoint, boolean toLoad) {
         Path directory = live.toAbsolutePath().normalize();
         if (!inUse.add(directory)) {
             throw new StateStoreException(directory + " is in use by another store of this process");
         }
         try {
-            return openClaimed(directory, checkpoint.map(CheckpointReader::verify), toLoad);
+            return openClaimed(directory, checkpoint, toLoad);
         } catch (IOException | RocksDBException e) {
             inUse.remove(directory);
             throw StoreErrors.failed("opening", directory, e);

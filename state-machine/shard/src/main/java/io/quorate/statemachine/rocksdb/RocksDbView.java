@@ -4,8 +4,8 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.log.Bytes;
-import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
@@ -13,7 +13,7 @@ import org.rocksdb.Snapshot;
 /** Reads of one keyspace, latest or of a snapshot. Thread-safe; a use after closing is a named exception. */
 final class RocksDbView implements StateView {
     private final StoreDatabase database;
-    private final Path directory;
+    private final Function<RocksDBException, StateStoreException> failures;
     private final Keyspace keyspace;
     private final Lease lease;
     private final ReadOptions options;
@@ -30,20 +30,24 @@ final class RocksDbView implements StateView {
     }
 
     /** A view of the latest state. */
-    RocksDbView(StoreDatabase database, Path directory, Keyspace keyspace, Lease lease) {
-        this(database, directory, keyspace, lease, database.latest(), Optional.empty());
+    RocksDbView(
+            StoreDatabase database,
+            Function<RocksDBException, StateStoreException> failures,
+            Keyspace keyspace,
+            Lease lease) {
+        this(database, failures, keyspace, lease, database.latest(), Optional.empty());
     }
 
     /** @param options that see the snapshot, if there is one */
     RocksDbView(
             StoreDatabase database,
-            Path directory,
+            Function<RocksDBException, StateStoreException> failures,
             Keyspace keyspace,
             Lease lease,
             ReadOptions options,
             Optional<Snapshot> snapshot) {
         this.database = database;
-        this.directory = directory;
+        this.failures = failures;
         this.keyspace = keyspace;
         this.lease = lease;
         this.options = options;
@@ -86,6 +90,6 @@ final class RocksDbView implements StateView {
     }
 
     private StateStoreException failed(RocksDBException cause) {
-        return StoreErrors.failed("reading", directory, cause);
+        return failures.apply(cause);
     }
 }

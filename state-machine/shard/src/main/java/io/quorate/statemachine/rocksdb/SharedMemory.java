@@ -22,8 +22,7 @@ import org.rocksdb.WriteBufferManager;
  * <p>Chosen by measurement (256-byte values under random keys, CPU of writing, flushing and compacting per put): a memtable of 1
  * MiB stays in a core's own cache, where one of 32 MiB costs a chain of cache misses for each insertion; many of them are merged
  * by one flush, so that tables are as large as before. Tables of the upper levels are not compressed, since they are soon
- * written again. Blob files for large values were tried and left out: at 1 MiB they saved compaction, but flushing cost 2.5
- * times and reading 5 times as much.
+ * written again. Large values go into {@link BlobFiles}.
  */
 final class SharedMemory implements AutoCloseable {
     private static final double BLOOM_BITS_PER_KEY = 10;
@@ -44,7 +43,7 @@ final class SharedMemory implements AutoCloseable {
     private static final long WRITTEN_BYTES = 512 << 10;
 
     /** Tables of the first level that are merged at once, since each time the next level may have to be written again. */
-    private static final int MERGED_TABLES = 16;
+    static final int MERGED_TABLES = 16;
 
     /**
      * RocksDB's own size of the level that they are merged into. It is given room for twice as much as they have: where it has less than they,
@@ -77,16 +76,25 @@ final class SharedMemory implements AutoCloseable {
 
     private final WriteBufferManager accounting;
     private final Filter bloom;
+    private final CompactionPace pace;
+    /** Its copies share its cache of large values, which has no setter in Java. */
+    private final Options template;
 
     SharedMemory(RocksDbMemory memory) {
         NativeLibrary.load();
         this.memory = memory;
+        this.pace = new CompactionPace();
+        this.template = optionsWithoutSetters(memory.totalBytes() / 8);
         this.bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
         this.budget = new WriteBufferBudget(memory.writeBuffersBytes());
         this.blocks = new LRUCache(memory.totalBytes() - memory.writeBuffersBytes());
         this.memtables = new LRUCache(memory.totalBytes());
         // Its own limit is never reached: the budget flushes long before.
         this.accounting = new WriteBufferManager(4 * memory.totalBytes(), memtables);
+    }
+
+    CompactionPace pace() {
+        return pace;
     }
 
     WriteBufferBudget budget() {
@@ -99,6 +107,10 @@ final class SharedMemory implements AutoCloseable {
      * @param direct tables are read and written past the page cache: see {@link DirectIo}
      */
     Options options(boolean direct) {
+        return unpacedOptions(direct).setRateLimiter(pace.limiter());
+    }
+
+    private Options unpacedOptions(boolean direct) {
         long memtableBytes = Math.min(MEMTABLE_BYTES, memory.shardWriteBufferBytes() / 2);
         int merged = (int) (memory.shardWriteBufferBytes() / memtableBytes);
         return databaseOptions()
@@ -114,6 +126,9 @@ final class SharedMemory implements AutoCloseable {
                 .setLevelZeroSlowdownWritesTrigger(3 * MERGED_TABLES)
                 .setLevelZeroStopWritesTrigger(4 * MERGED_TABLES)
                 .setCompressionPerLevel(COMPRESSION_BY_LEVEL)
+                .setEnableBlobFiles(true)
+                .setMinBlobSize(BlobFiles.MIN_VALUE_BYTES)
+                .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setMaxBytesForLevelBase(Math.max(LEAST_BASE_BYTES, 2 * MERGED_TABLES * memory.shardWriteBufferBytes()))
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setBlockCache(blocks)
@@ -128,18 +143,21 @@ final class SharedMemory implements AutoCloseable {
      * once the shard serves and they come to it.
      */
     Options optionsToLoad(boolean direct) {
-        return options(direct).setCompressionPerLevel(List.of()).setCompressionType(CompressionType.NO_COMPRESSION);
+        return unpacedOptions(direct)
+                .setCompressionPerLevel(List.of())
+                .setCompressionType(CompressionType.NO_COMPRESSION);
     }
 
     /**
      * Each merge leaves the filters and indexes of its tables behind. They would stay until the cache is full, so that a node grew for as long as
      * it was written to: so it is told to forget them.
      */
-    private static Options optionsWithoutSetters() {
+    private static Options optionsWithoutSetters(long blobCacheBytes) {
         Properties ofDatabase = new Properties();
         ofDatabase.setProperty(TABLE_CHECKSUMS, "FileChecksumGenCrc32cFactory");
         Properties ofTables = new Properties();
         ofTables.setProperty(FORGET_DEAD_TABLES, "1000");
+        ofTables.setProperty("blob_cache", "{capacity=" + blobCacheBytes + ";num_shard_bits=0}");
         try (DBOptions database = DBOptions.getDBOptionsFromProps(ofDatabase);
                 ColumnFamilyOptions tables = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(ofTables)) {
             return new Options(
@@ -149,7 +167,7 @@ final class SharedMemory implements AutoCloseable {
     }
 
     private Options databaseOptions() {
-        return optionsWithoutSetters()
+        return new Options(template)
                 .setEnv(Env.getDefault())
                 .setCreateIfMissing(true)
                 .setAvoidFlushDuringShutdown(true)
@@ -181,5 +199,7 @@ final class SharedMemory implements AutoCloseable {
         memtables.close();
         blocks.close();
         bloom.close();
+        template.close();
+        pace.close();
     }
 }

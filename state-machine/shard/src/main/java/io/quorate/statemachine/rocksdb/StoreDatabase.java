@@ -31,6 +31,7 @@ final class StoreDatabase implements AutoCloseable {
 
     private final Options options;
     private final RocksDB db;
+    private final BlobFiles blobs;
     private final Map<Keyspace, TombstoneRuns> tombstones = new EnumMap<>(Keyspace.class);
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     private final ReadOptions latest = new ReadOptions();
@@ -42,6 +43,7 @@ final class StoreDatabase implements AutoCloseable {
     private StoreDatabase(Options options, RocksDB db) {
         this.options = options;
         this.db = db;
+        this.blobs = new BlobFiles(db);
         for (Keyspace keyspace : Keyspace.values()) {
             tombstones.put(keyspace, new TombstoneRuns(db.getLatestSequenceNumber()));
         }
@@ -67,7 +69,7 @@ final class StoreDatabase implements AutoCloseable {
      * What a directory holds.
      *
      * @param position stored in it
-     * @param tableChecksums CRC32C of whole tables, by file name: of those that were written since RocksDB makes them
+     * @param tableChecksums CRC32C of whole tables and blob files, by file name: of those that were written since RocksDB makes them
      */
     record Contents(Position position, Map<String, Integer> tableChecksums) {}
 
@@ -76,7 +78,7 @@ final class StoreDatabase implements AutoCloseable {
         try (Options options = shared.options(false).setDbLogDir(logs.toString());
                 RocksDB db = RocksDB.openReadOnly(options, directory.toString());
                 ReadOptions read = new ReadOptions()) {
-            Map<String, Integer> checksums = new HashMap<>();
+            Map<String, Integer> checksums = new HashMap<>(BlobFiles.checksums(db));
             for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
                 byte[] checksum = table.fileChecksum();
                 if (checksum.length == Integer.BYTES) {
@@ -92,6 +94,14 @@ final class StoreDatabase implements AutoCloseable {
         byte[] stored = db.get(read, KeyLayout.position());
         stored = stored == null ? db.get(read, KeyLayout.formerPosition()) : stored;
         return stored == null ? Position.START : Position.decode(Bytes.wrap(stored));
+    }
+
+    BlobFiles blobs() {
+        return blobs;
+    }
+
+    int levelZeroTables() throws RocksDBException {
+        return Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
     }
 
     RocksDB db() {
@@ -127,9 +137,9 @@ final class StoreDatabase implements AutoCloseable {
         return db.getLongProperty(MEMTABLE_BYTES);
     }
 
-    /** Bytes of tables on disk, roughly. */
+    /** Bytes of tables and blob files on disk, roughly. */
     long diskBytes() throws RocksDBException {
-        return db.getLongProperty(TABLE_BYTES);
+        return db.getLongProperty(TABLE_BYTES) + blobs.sizeBytes();
     }
 
     /** Compacts all tables if that frees a quarter of them. Checkpoints link the old tables, so all live data must fit into the budget. */
@@ -143,7 +153,7 @@ final class StoreDatabase implements AutoCloseable {
             rows.status();
         }
         if (left > 0) {
-            db.compactRange();
+            blobs.compactAll();
         }
     }
 

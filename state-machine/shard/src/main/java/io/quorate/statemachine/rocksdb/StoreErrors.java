@@ -13,17 +13,17 @@ final class StoreErrors {
     private StoreErrors() {}
 
     /**
-     * An error of RocksDB or of the file system while doing something. Damage that RocksDB finds is in the running state, which lasts
-     * until the next start only; that of checkpoints is found before it sees them.
+     * An error of RocksDB or of the file system while doing something. Damage that RocksDB finds may be in a file that checkpoints share.
      */
     static StateStoreException failed(String doing, Path directory, Exception cause) {
         String message = doing + " " + directory + " failed: " + cause.getMessage();
         if (isDiskFull(cause)) {
             message += "; the disk is full: make room on the file system of " + directory + ", then reopen the shard";
         } else if (isCorruption(cause)) {
-            message +=
-                    "; the running state is damaged. Restart the node first, which makes it anew from the last checkpoint and the"
-                            + " log. " + Rebuilding.STEPS;
+            return new StateStoreException(
+                    message + "; the running state is damaged. " + Rebuilding.STEPS
+                            + ". A restart helps only if the file is newer than the last checkpoint",
+                    new CorruptFormatException(message, cause));
         }
         return new StateStoreException(message, cause);
     }

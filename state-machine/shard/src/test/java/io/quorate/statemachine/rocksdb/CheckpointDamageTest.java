@@ -115,7 +115,7 @@ class CheckpointDamageTest {
         return copy;
     }
 
-    private static void flip(Path file, long at) throws IOException {
+    static void flip(Path file, long at) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             bytes.seek(at);
             int old = bytes.read();
@@ -251,7 +251,7 @@ class CheckpointDamageTest {
     }
 
     @Test
-    void damageOfTheRunningStateAsksForARestartFirstWhichMendsWhatIsNewerThanTheCheckpoint() throws IOException {
+    void aRestartMendsDamageThatIsNewerThanTheCheckpoint() throws IOException {
         Path live = root.resolve("live");
         try (StateStore store = factory.open(live, Optional.of(checkpoint))) {
             List<Path> before = DirectoryFiles.list(live);
@@ -267,7 +267,7 @@ class CheckpointDamageTest {
                     .isInstanceOf(StateStoreException.class)
                     .hasMessageContaining(live.toString())
                     .hasMessageFindingMatch("\\d+\\.sst")
-                    .hasMessageContaining("Restart the node first")
+                    .hasMessageContaining("A restart helps only if the file is newer")
                     .hasMessageContaining("quorate repair");
         }
 

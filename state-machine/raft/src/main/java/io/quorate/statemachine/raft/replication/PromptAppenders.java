@@ -6,6 +6,7 @@ import io.quorate.statemachine.raft.group.Witnesses;
 import io.quorate.statemachine.raft.group.Witnesses.Sending;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
+import io.quorate.statemachine.raft.storage.RatisCheckpoints;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.topology.Peer;
 import java.time.Duration;
@@ -240,7 +241,7 @@ public final class PromptAppenders implements RpcType {
                 transfers.notNeeded();
                 return null;
             }
-            withheld = !transfers.tryStart(checkpoint.getIndex());
+            withheld = !RatisCheckpoints.maySend(checkpoint) || !transfers.tryStart(checkpoint.getIndex());
             return withheld ? null : checkpoint;
         }
 

@@ -36,6 +36,10 @@ public final class RatisCheckpoints implements StateMachineStorage {
             this.bytes = files.stream().mapToLong(FileInfo::getFileSize).sum();
         }
 
+        boolean maySend() {
+            return checkpoints.checks().maySend();
+        }
+
         @Override
         public List<FileInfo> getFiles() {
             checkpoints.sending(getIndex(), bytes);
@@ -64,6 +68,17 @@ public final class RatisCheckpoints implements StateMachineStorage {
     public void reload() throws IOException {
         Optional<StateCheckpoint> newest = checkpoints.reload();
         latest = newest.isPresent() ? describe(newest.get()) : null;
+    }
+
+    /** Returns false while the files may be damaged: Ratis replaces a follower's checkpoints and log before the follower can check them. */
+    public static boolean maySend(SnapshotInfo snapshot) {
+        return !(snapshot instanceof LeasedSnapshot leased) || leased.maySend();
+    }
+
+    /** As {@link #reload}, after Ratis has installed a snapshot. */
+    public void reloadReceived() throws IOException {
+        reload();
+        checkpoints.newest().map(StateCheckpoint::directory).ifPresent(checkpoints.checks()::verifyReceived);
     }
 
     private SnapshotInfo describe(StateCheckpoint checkpoint) throws IOException {

@@ -54,6 +54,21 @@ public final class CheckpointStorage {
 
     private volatile Optional<StateCheckpoint> latest = Optional.empty();
     private volatile boolean shortOfSpace;
+    private volatile Checks checks = new Checks() {};
+
+    /** Makes up for a store that is opened without reading its whole checkpoint. The defaults suit a store that reads all of it. */
+    public interface Checks {
+        /** Returns whether a member that cannot check a checkpoint before it replaces its own may receive one. Does not block. */
+        default boolean maySend() {
+            return true;
+        }
+
+        /** Is told when a transfer begins, because a receiver that finds damage does not tell the sender. Does not block. */
+        default void sending() {}
+
+        /** Reads what opening a received checkpoint would leave unread, and throws as opening would. */
+        default void verifyReceived(Path checkpoint) {}
+    }
 
     /** For a group that is being opened: the directory becomes known at {@link #locate}. */
     public CheckpointStorage() {}
@@ -65,6 +80,14 @@ public final class CheckpointStorage {
 
     public void locate(Path given) {
         directory = given;
+    }
+
+    public void useChecks(Checks ofReplica) {
+        checks = ofReplica;
+    }
+
+    public Checks checks() {
+        return checks;
     }
 
     public Path directory() {
@@ -91,7 +114,9 @@ public final class CheckpointStorage {
 
     /** Notes that a part of a checkpoint is being sent to another member, which keeps the checkpoint and the log after it. */
     public void sending(long index, long bytes) {
-        sendings.put(index, new Sending(System.nanoTime(), bytes));
+        if (sendings.put(index, new Sending(System.nanoTime(), bytes)) == null) {
+            checks.sending();
+        }
     }
 
     public Optional<StateCheckpoint> newest() throws IOException {

@@ -25,12 +25,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Remembers which replicas are damaged, await the end of a repair, or are being set aside. The last two are also stored, as the files
- * {@code NAME.damaged} and {@code NAME.aside}. Only their existence decides anything; the content is the reason, as UTF-8 text. Thread-safe.
+ * {@code NAME.damaged} and {@code NAME.aside}. Only their existence decides anything; the content is the reason, as UTF-8 text.
+ * {@code NAME.suspect} makes the next start read all of a checkpoint before it opens the replica. Thread-safe.
  */
 final class DamageRecords {
     private static final Logger log = LoggerFactory.getLogger(DamageRecords.class);
     private static final String UNREPAIRED = ".damaged";
     private static final String LEAVING = ".aside";
+    private static final String SUSPECT = ".suspect";
 
     private final PeerId self;
     private final Path directory;
@@ -43,6 +45,8 @@ final class DamageRecords {
 
     /** The replicas in which damage was found after the start. They go on serving, since their running state may be the best copy. */
     private final Map<UUID, Finding> running = new ConcurrentHashMap<>();
+    /** The same for the files of open stores. A scrub does not read all of those, so it cannot clear these. */
+    private final Map<UUID, Finding> stores = new ConcurrentHashMap<>();
 
     /** The shards whose files cannot be read, by name. */
     private final Map<String, String> unreadable = new ConcurrentHashMap<>();
@@ -59,7 +63,7 @@ final class DamageRecords {
 
     void load() throws IOException {
         try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(directory, "*{" + UNREPAIRED + "," + LEAVING + "}")) {
+                Files.newDirectoryStream(directory, "*{" + UNREPAIRED + "," + LEAVING + "," + SUSPECT + "}")) {
             for (Path file : files) {
                 notes.put(file.getFileName().toString(), new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
             }
@@ -115,6 +119,43 @@ final class DamageRecords {
                 == null) {
             log.error("[{}/{}] is damaged: {}", self, shard.shard(), what.get());
         }
+        noteSuspect(shard);
+    }
+
+    void foundInStore(ShardDescriptor shard, String what) {
+        if (stores.putIfAbsent(shard.groupId(), new Finding(shard.shard(), SetAsideReplica.DAMAGED + what)) == null) {
+            log.error("[{}/{}] is damaged: {}", self, shard.shard(), what);
+            noteSuspect(shard);
+        }
+    }
+
+    Set<UUID> damagedStores() {
+        return stores.keySet();
+    }
+
+    /** Forgets the findings in a replica that was opened again, which has read all its files. */
+    void reopened(ShardDescriptor shard) {
+        stores.remove(shard.groupId());
+        found(shard, Optional.empty());
+    }
+
+    boolean isSuspect(ShardDescriptor shard) {
+        return notes.containsKey(shard.shard() + SUSPECT);
+    }
+
+    /** Without the file, the next start finds the damage later, and still does not serve it. */
+    private synchronized void noteSuspect(ShardDescriptor shard) {
+        String name = shard.shard() + SUSPECT;
+        try {
+            if (reasonToRefill(shard).isEmpty()) {
+                delete(name);
+            } else if (!notes.containsKey(name)) {
+                write(name, "");
+                notes.put(name, "");
+            }
+        } catch (IOException e) {
+            log.warn("[{}] cannot update {}: {}", self, name, e.toString());
+        }
     }
 
     /** Returns why a replica must neither be opened, nor be deleted without a copy. */
@@ -125,7 +166,8 @@ final class DamageRecords {
 
     Optional<String> reasonToRefill(ShardDescriptor shard) {
         return reasonToKeep(shard)
-                .or(() -> Optional.ofNullable(running.get(shard.groupId())).map(Finding::reason));
+                .or(() -> Optional.ofNullable(running.get(shard.groupId())).map(Finding::reason))
+                .or(() -> Optional.ofNullable(stores.get(shard.groupId())).map(Finding::reason));
     }
 
     Optional<String> leaving(ShardDescriptor shard) {
@@ -159,6 +201,8 @@ final class DamageRecords {
     /** Must be called after the shard's file says that the replica is removed. */
     void removed(ShardDescriptor shard) throws IOException {
         delete(shard.shard() + LEAVING);
+        delete(shard.shard() + SUSPECT);
+        stores.remove(shard.groupId());
         closed.remove(shard.groupId());
         running.remove(shard.groupId());
         orphans.remove(shard.groupId());
@@ -194,7 +238,8 @@ final class DamageRecords {
             }
         });
         reasons.putAll(unreadable);
-        Stream.concat(running.values().stream(), closed.values().stream())
+        Stream.of(stores, running, closed)
+                .flatMap(findings -> findings.values().stream())
                 .forEach(found -> reasons.put(found.shard().value(), found.reason()));
         return reasons;
     }

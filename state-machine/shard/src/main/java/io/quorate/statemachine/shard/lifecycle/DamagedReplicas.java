@@ -37,6 +37,7 @@ public final class DamagedReplicas {
     private final DamageRecords damage;
     private final SetAsideDirectory kept;
     private final ReplicaScrub scrub;
+    private final DeferredChecks deferred;
 
     /** The closed groups that have had a copy since the start; guarded by {@link #lives}. */
     private final Set<UUID> copied = new HashSet<>();
@@ -53,6 +54,11 @@ public final class DamagedReplicas {
         this.damage = lives.damage();
         this.kept = new SetAsideDirectory(host.settings().dataDirectory());
         this.scrub = new ReplicaScrub(host, disk);
+        this.deferred = new DeferredChecks(host, disk, scrub);
+    }
+
+    DeferredChecks deferred() {
+        return deferred;
     }
 
     /** Returns why each shard needs a repair on this node, by name. */
@@ -73,6 +79,7 @@ public final class DamagedReplicas {
     /** Called about once a second. */
     void tick() {
         scrub.tick();
+        deferred.tick();
         if (ticks++ % TICKS_PER_ATTEMPT == 0
                 && copying.isDone()
                 && !damage.closedGroups().isEmpty()) {
@@ -240,6 +247,7 @@ public final class DamagedReplicas {
     void close() {
         closed = true;
         scrub.close();
+        deferred.close();
         if (!damage.reasons().isEmpty()) {
             synchronized (lives) {
                 copied.clear();

@@ -20,7 +20,8 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /** Puts together what serves a shard, when its engine is about to open its group. */
-record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext node, IdleStores idleStores) {
+record ReplicaAssembly(
+        HostSettings config, HostDirectory directory, NodeContext node, IdleStores idleStores, DeferredChecks checks) {
     ServedReplicas.Served of(
             ShardFile file, EntryMarks marks, MissingEntries others, Function<ReplicaDriver, ConsensusGroup> engine) {
         ShardDescriptor descriptor = file.descriptor();
@@ -33,13 +34,15 @@ record ReplicaAssembly(HostSettings config, HostDirectory directory, NodeContext
                 others,
                 node.executors().journals(),
                 () -> node.reopen().accept(group));
+        ReplicaStores stores = checks.storesOf(descriptor);
         AppliedState state = new AppliedState(
                 descriptor,
                 config.applications().apply(descriptor.application()),
-                config.storesOf(descriptor),
+                descriptor.isWitness(config.self()) ? config.storesOf(descriptor) : stores,
                 directory.live(group),
                 marks,
                 committed);
+        state.checkpoints().useChecks(stores);
         Duration interval = state.checkpointInterval().orElse(config.checkpointInterval());
         ReplicaDriver driver = new ReplicaDriver(state, health, config.kept().get());
         driver.runAs(config.self().toString());

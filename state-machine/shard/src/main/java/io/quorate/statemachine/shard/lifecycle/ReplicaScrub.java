@@ -17,10 +17,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,6 +54,7 @@ final class ReplicaScrub {
     private final Path links;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final AtomicBoolean running = new AtomicBoolean();
+    private final Set<ShardId> requested = ConcurrentHashMap.newKeySet();
     private volatile long dueNanos = System.nanoTime() + MIN_REST_NANOS;
 
     private interface Check {
@@ -65,22 +69,34 @@ final class ReplicaScrub {
 
     /** Starts a throttled pass on a thread of its own if one is due. */
     void tick() {
-        if (System.nanoTime() - dueNanos >= 0 && running.compareAndSet(false, true)) {
-            DaemonThreads.unstarted(host.settings().self().node() + "-scrub", this::runThrottled)
+        boolean due = System.nanoTime() - dueNanos >= 0;
+        if ((due || !requested.isEmpty()) && running.compareAndSet(false, true)) {
+            DaemonThreads.unstarted(host.settings().self().node() + "-scrub", () -> runThrottled(due))
                     .start();
         }
     }
 
-    private void runThrottled() {
+    /** Has one replica checked without waiting for the next pass over all. */
+    void request(ShardId shard) {
+        requested.add(shard);
+    }
+
+    private void runThrottled(boolean all) {
         long began = System.nanoTime();
         try {
+            List<HostedShard> wanted = List.copyOf(requested).stream()
+                    .filter(requested::remove)
+                    .flatMap(shard -> host.find(shard).stream())
+                    .toList();
             DurableFiles.deleteTree(links);
-            run(host.all(), true, line -> {});
+            run(all ? host.all() : wanted, true, line -> {});
         } catch (IOException | CancellationException e) {
             log.debug("[{}] the scrub ends early: {}", host.settings().self(), e.toString());
         } finally {
             long now = System.nanoTime();
-            dueNanos = now + Math.min(MAX_REST_NANOS, Math.max(MIN_REST_NANOS, REST_PER_WORK * (now - began)));
+            if (all) {
+                dueNanos = now + Math.min(MAX_REST_NANOS, Math.max(MIN_REST_NANOS, REST_PER_WORK * (now - began)));
+            }
             running.set(false);
         }
     }
@@ -164,6 +180,11 @@ final class ReplicaScrub {
     }
 
     private void pause(long millis) {
+        pause(closed, millis);
+    }
+
+    /** @throws CancellationException as soon as the latch is open */
+    static void pause(CountDownLatch closed, long millis) {
         try {
             if (!closed.await(millis, TimeUnit.MILLISECONDS)) {
                 return;

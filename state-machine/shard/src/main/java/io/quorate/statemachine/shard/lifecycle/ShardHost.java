@@ -133,6 +133,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         raft.listen(List.of(
                 new PeerRecipientCheck(settings.self()).guard(GrpcPeerCalls.service(service)), transport.service()));
         lives.recover();
+        damaged.deferred().start();
         new HostTicks(this, disk).start();
         alone.start(executors.scheduler());
         log.info("[{}] serves {} shards at {}", settings.self(), all().size(), settings.address());
@@ -166,7 +167,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     private ServedReplicas.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
         UUID id = file.descriptor().groupId();
-        ServedReplicas.Served served = new ReplicaAssembly(settings, directory, nodeContext(), idleStores)
+        ServedReplicas.Served served = new ReplicaAssembly(
+                        settings, directory, nodeContext(), idleStores, damaged.deferred())
                 .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
         served.driver().state().feed().connect(listenersOf(file.descriptor().shard()));
         comparisons.attach(served.shard(), served.driver(), served.shard().group());
@@ -176,12 +178,10 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /** Serves a replica of a shard without a leader, and returns its store. */
     ReplicaStore serveMultiMaster(ShardDescriptor shard, MultiMasterGroup group) {
         UUID id = shard.groupId();
+        ReplicaStores stores = damaged.deferred().storesOf(shard);
         CheckpointedStore store = new CheckpointedStore(
-                settings.stores(),
-                directory.live(id),
-                directory.checkpoints(id),
-                disk,
-                new ReplicaHealth(shard.consensus()));
+                stores, directory.live(id), directory.checkpoints(id), disk, new ReplicaHealth(shard.consensus()));
+        store.useChecks(stores);
         CheckpointSchedule schedule =
                 new CheckpointSchedule(settings.checkpointInterval(), settings.checkpointBytes(), System.nanoTime());
         MultiMasterReplica replica = new MultiMasterReplica(shard, group, store, nodeContext(), schedule);

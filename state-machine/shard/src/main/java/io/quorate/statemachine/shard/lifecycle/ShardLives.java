@@ -224,7 +224,7 @@ final class ShardLives {
             served.close(file.descriptor());
             directory.checkHeld(file, engine(file.descriptor()));
             served.open(file);
-            damage.found(file.descriptor(), Optional.empty());
+            damage.reopened(file.descriptor());
         } catch (IOException | RuntimeException e) {
             if (DiskErrors.isDamage(e)) {
                 damage.found(file.descriptor(), Optional.of(e.getMessage()));

@@ -1,15 +1,24 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.replica.EntryJournal;
+import io.quorate.statemachine.replica.LogBeginning;
+import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.apply.EntryMarks;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.files.FileCheckpoint;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.LogVersions;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,7 +134,7 @@ record StoredShards(
                 port.inspect(group);
                 Optional<StateCheckpoint> newest = new CheckpointStorage(directory.checkpointsOf(shard)).newest();
                 if (newest.isPresent()) {
-                    CheckpointStorage.verify(newest.get().directory(), settings.storesOf(shard), bytes -> {});
+                    checkCheckpoint(shard, newest.get().directory());
                 }
             }
         } catch (IOException | RuntimeException e) {
@@ -136,6 +145,29 @@ record StoredShards(
                 loseTombstones(shard.consensus().engine());
             }
             damage.close(shard, e.getMessage());
+        }
+    }
+
+    /** Of a large checkpoint, it reads only what opening the replica will read. {@link DeferredChecks} reads the rest. */
+    private void checkCheckpoint(ShardDescriptor shard, Path checkpoint) throws IOException {
+        StateStoreFactory stores = settings.storesOf(shard);
+        if (damage.isSuspect(shard) || FileCheckpoint.hasPartsIn(checkpoint) || !stores.defersChecks(checkpoint)) {
+            CheckpointStorage.verify(checkpoint, stores, bytes -> {});
+            return;
+        }
+        OfferedShards.checkStored(settings, shard);
+        UUID group = shard.groupId();
+        try (StateStore trial = stores.resume(directory.live(group), Optional.of(checkpoint), thrownToo -> {})) {
+            EntryMarks marks = EntryMarks.open(directory.marks(group));
+            ReplicaStateMachine replica = new ReplicaStateMachine(
+                    trial,
+                    settings.applications().apply(shard.application()),
+                    SessionLimits.FEATURE_LEVEL_1,
+                    new LogBeginning(new LogVersions(1, shard.applyVersion()), group, shard.standby()),
+                    marks,
+                    EntryJournal.NONE);
+            replica.keepChain();
+            marks.skippedUpTo(trial.position().lsn()).forEach(replica::wasSkipped);
         }
     }
 }

@@ -118,6 +118,10 @@ public final class CheckpointedStore implements ReplicaStore {
         return store.orElseThrow(CheckpointedStore::closed);
     }
 
+    public void useChecks(CheckpointStorage.Checks checks) {
+        checkpoints.useChecks(checks);
+    }
+
     public StatePins pins() {
         return pins;
     }
@@ -228,6 +232,7 @@ public final class CheckpointedStore implements ReplicaStore {
 
     @Override
     public Optional<StateCheckpoint> newestCheckpoint() throws IOException {
+        checkpoints.checks().sending();
         return checkpoints.newest();
     }
 
