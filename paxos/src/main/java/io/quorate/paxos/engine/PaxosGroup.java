@@ -371,7 +371,7 @@ final class PaxosGroup implements ConsensusGroup {
 
     @Override
     public void hurry() {
-        running.ifPresent(open -> open.run((replica, now) -> replica.hurry(now)));
+        running.ifPresent(ReplicaRunner::hurry);
     }
 
     @Override

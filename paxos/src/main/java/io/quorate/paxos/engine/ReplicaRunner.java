@@ -49,6 +49,7 @@ final class ReplicaRunner {
     private final GroupListener listener;
     private final EventLoop loop;
     private final ApplyQueue applyQueue;
+    private final DelayedApply delayedApply;
     private final Leadership leadership;
     private final Proposals proposals;
     private final Requests requests;
@@ -91,6 +92,7 @@ final class ReplicaRunner {
                 });
             }
         });
+        this.delayedApply = new DelayedApply(settings.sendDelayMillis(), settings.windowBytes(), applyQueue::wake);
         this.leadership = new Leadership(engine.self(), listener);
         this.proposals = new Proposals(engine.threads().workers());
         this.requests = new Requests(engine.threads().workers());
@@ -180,11 +182,20 @@ final class ReplicaRunner {
                 refuse);
     }
 
+    /** Sends and applies at once what was delayed, and delays nothing for a moment. */
+    void hurry() {
+        run((core, now) -> {
+            core.hurry(now);
+            delayedApply.suspend(now);
+        });
+    }
+
     private void tick() {
         if (tickQueued.compareAndSet(false, true)) {
-            post((core, now) -> {
+            run((core, now) -> {
                 tickQueued.set(false);
                 core.tick(now);
+                delayedApply.advance(now, false);
                 requests.answerQuestions(core, true);
             });
         }
@@ -199,9 +210,9 @@ final class ReplicaRunner {
             long now = engine.threads().replicaClock().now();
             replica.setMemoryScarce(engine.memory().isScarce());
             event.run(replica, now);
-            act();
+            act(now);
             while (proposals.anyWaits() && !engine.log().isCongested() && proposals.placeNext(replica, now)) {
-                act();
+                act(now);
             }
             if (requests.hasQuestions()) {
                 requests.answerQuestions(replica, false);
@@ -209,27 +220,25 @@ final class ReplicaRunner {
             setHeld(replica.heldBytes());
             problem = replica.problem();
             listener.noteActivity();
-            setTicking(!replica.isIdle() || proposals.anyWaits() || requests.hasQuestions());
+            setTicking(
+                    !replica.isIdle() || proposals.anyWaits() || requests.hasQuestions() || delayedApply.isHolding());
         } catch (RuntimeException | Error e) {
             log.error("[{}] the Paxos replica stops", name, e);
             failNow(e);
         }
     }
 
-    private void act() {
+    private void act(long now) {
         // Whatever an action sets off must already see the state that led to it.
         progress = replica.progress();
         if (replica.view() != view) {
             changed(replica.view());
         }
-        boolean delivered = false;
         for (Action action = actions.poll(); action != null; action = actions.poll()) {
-            delivered |= action instanceof Action.Deliver;
             act(action);
         }
-        if (delivered) {
-            applyQueue.wake();
-        }
+        delayedApply.advance(
+                now, view.status() == View.Status.FOLLOWER && !engine.memory().isScarce());
     }
 
     private void act(Action action) {
@@ -239,6 +248,7 @@ final class ReplicaRunner {
             disk.append(persist.sequence(), persist.record());
         } else if (action instanceof Action.Deliver deliver) {
             applyQueue.deliver(proposals.chosen(deliver));
+            delayedApply.delivered(deliver.payload().length());
         } else if (action instanceof Action.ReadConfirmed confirmed) {
             requests.confirmed(confirmed);
         } else if (action instanceof Action.ReadFailed failed) {
@@ -342,6 +352,7 @@ final class ReplicaRunner {
         }
         stopped = Optional.of(why);
         actions.clear();
+        applyQueue.wake(); // No tick will come for the entries that were delayed.
         setTicking(false);
         setHeld(0);
         catchUp.discard();

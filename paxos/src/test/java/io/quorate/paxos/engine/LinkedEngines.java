@@ -44,6 +44,8 @@ final class LinkedEngines implements AutoCloseable {
     /** Sees every packet, and drops those for which it returns false. */
     volatile Predicate<Packet> passes = packet -> true;
 
+    volatile Duration sendDelay = Duration.ZERO;
+
     private final Path root;
     private final Map<String, Node> running = new ConcurrentHashMap<>();
     private final ExecutorService network = Executors.newSingleThreadExecutor();
@@ -139,6 +141,11 @@ final class LinkedEngines implements AutoCloseable {
         @Override
         public Duration electionTimeout() {
             return Duration.ofMillis(500);
+        }
+
+        @Override
+        public Duration sendDelay() {
+            return sendDelay;
         }
 
         @Override

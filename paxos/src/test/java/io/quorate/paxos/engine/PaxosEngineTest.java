@@ -132,6 +132,16 @@ class PaxosEngineTest {
     }
 
     @Test
+    void followersApplyDelayedEntriesAtTheNextTick() throws IOException {
+        nodes.sendDelay = Duration.ofHours(1);
+        bootstrap(SHARD);
+        append(SHARD, "a");
+        awaitEverywhere(SHARD, "a");
+        append(SHARD, "b");
+        awaitEverywhere(SHARD, "a", "b");
+    }
+
+    @Test
     void theOthersContinueWhenTheLeaderStopsAndItCatchesUpAfterARestart() throws IOException {
         Node first = bootstrap(SHARD);
         append(SHARD, "a");

@@ -118,7 +118,7 @@ public interface ConsensusGroup {
     /** Starts the first election of a new shard; does nothing if there has been one. */
     void campaign();
 
-    /** Sends at once what the engine holds back from followers, because a caller waits for it. */
+    /** Passes on at once what the engine holds back from followers or from the application, because a caller waits for it. */
     default void hurry() {}
 
     /** Returns this replica's log as it is now, for the recovery from a lost majority. May block. */

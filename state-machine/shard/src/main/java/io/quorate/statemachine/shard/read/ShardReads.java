@@ -210,6 +210,7 @@ public final class ShardReads {
     }
 
     private CompletableFuture<Long> askLeader() {
+        shard.group().hurry();
         Peer leader = shard.group()
                 .leader()
                 .filter(peer -> !peer.id().equals(shard.node().self()))
