@@ -30,6 +30,9 @@ public final class PacketCodec {
     private static final int VERSION = 1;
     private static final int MESSAGE_BYTES = 64;
 
+    /** If the buffer often had to grow, the compiler would inline that code for every field. */
+    private static final int USUAL_BYTES = 512;
+
     private PacketCodec() {}
 
     /**
@@ -38,7 +41,7 @@ public final class PacketCodec {
      * @throws IllegalArgumentException if the result would be longer than {@link #MAX_BYTES}
      */
     public static Bytes encode(Packet packet) {
-        Encoder out = new Encoder().u8(VERSION);
+        Encoder out = new Encoder(USUAL_BYTES).u8(VERSION);
         ValueCodec.writePeerId(out, packet.from());
         ValueCodec.writePeerId(out.text(packet.fromAddress()), packet.to());
         out.text(packet.toAddress()).flag(packet.ping().isPresent());

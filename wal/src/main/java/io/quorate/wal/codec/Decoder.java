@@ -219,7 +219,8 @@ public final class Decoder {
 
     private String utf8(Bytes utf8) {
         String text = utf8.utf8();
-        if (!Bytes.utf8(text).equals(utf8)) {
+        // Malformed input always decodes to a replacement character.
+        if (text.indexOf(0xfffd) >= 0 && !Bytes.utf8(text).equals(utf8)) {
             throw corrupt("a text is not UTF-8");
         }
         return text;

@@ -54,11 +54,13 @@ public final class Encoder {
     /** Writes a zigzag varint: seven bits in each byte, low bits first, with the sign in the lowest bit. */
     public Encoder number(long value) {
         long rest = value << 1 ^ value >> 63;
+        reserve((Long.SIZE + 6 - Long.numberOfLeadingZeros(rest | 1)) / 7);
         while ((rest & ~0x7fL) != 0) {
-            u8((int) rest | 0x80);
+            buffer[end++] = (byte) (rest | 0x80);
             rest >>>= 7;
         }
-        return u8((int) rest);
+        buffer[end++] = (byte) rest;
+        return this;
     }
 
     /** Writes the low sixteen bits, big-endian. */

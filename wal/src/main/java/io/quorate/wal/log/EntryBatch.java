@@ -51,7 +51,10 @@ public record EntryBatch(ClusterId cluster, Generation generation, long clusterT
 
     /** The form that {@link #decode} reads; the records in it are the bytes that their writers made. */
     public Bytes encode() {
-        int bodyBytes = records.stream().mapToInt(LogRecord::length).reduce(0, Math::addExact);
+        int bodyBytes = 0;
+        for (LogRecord record : records) {
+            bodyBytes = Math.addExact(bodyBytes, record.length());
+        }
         byte[] bytes = new byte[Math.addExact(HEADER_BYTES, bodyBytes)];
         ByteBuffer out = ByteBuffer.wrap(bytes);
         out.putInt(MAGIC).put((byte) VERSION).put((byte) 0).putShort((short) HEADER_BYTES);

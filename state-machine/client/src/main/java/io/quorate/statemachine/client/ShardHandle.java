@@ -276,7 +276,11 @@ final class ShardHandle implements ShardClient {
         NodeConnection connection = loop.connect(send.address());
         int max = connection.maxRecordBytes();
         List<Append> fit = send.appends();
-        if (fit.stream().anyMatch(append -> append.length() > max)) {
+        boolean tooLarge = false;
+        for (Append append : fit) {
+            tooLarge |= append.length() > max;
+        }
+        if (tooLarge) {
             fit = reject(
                     send.address(),
                     fit,

@@ -168,10 +168,13 @@ public final class RaftBatcher {
     }
 
     private void submit(List<PendingAppend> appends) {
+        List<LogRecord> records = new ArrayList<>(appends.size());
+        for (PendingAppend append : appends) {
+            records.add(append.record());
+        }
         PendingBatch batch;
         try {
-            batch = new PendingBatch(
-                    stamp.apply(appends.stream().map(PendingAppend::record).toList()), appends);
+            batch = new PendingBatch(stamp.apply(records), appends);
         } catch (RuntimeException e) {
             Rejected rejected = new Rejected(RejectReason.UNAVAILABLE, "cannot be submitted here: " + e.getMessage());
             appends.forEach(append -> append.answer(rejected));

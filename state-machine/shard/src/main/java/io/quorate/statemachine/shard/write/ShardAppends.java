@@ -84,7 +84,11 @@ public final class ShardAppends {
 
     /** As {@link io.quorate.statemachine.host.HostedShard#appendAll}. */
     public void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
-        if (records.stream().noneMatch(LogRecord::isConditional)) {
+        boolean conditional = false;
+        for (LogRecord record : records) {
+            conditional |= record.isConditional();
+        }
+        if (!conditional) {
             appendChecked(records, concern, timeout, listener);
             return;
         }
@@ -296,10 +300,12 @@ public final class ShardAppends {
 
     /** Where a standby is awaited, concern ONE is answered as any other: it is sent only what is committed. */
     private void awaitOwnDisk(PendingBatch batch, long epoch, long index) {
-        List<PendingAppend> ones = batch.appends().stream()
-                .filter(append -> append.concern() instanceof WriteConcern.One
-                        && !append.record().isConditional())
-                .toList();
+        List<PendingAppend> ones = new ArrayList<>(0);
+        for (PendingAppend append : batch.appends()) {
+            if (append.concern() instanceof WriteConcern.One && !append.record().isConditional()) {
+                ones.add(append);
+            }
+        }
         if (!ones.isEmpty() && !standbys.isAnyAwaited()) {
             concerns.awaitOwnDisk(epoch, index, ones, () -> group.epoch() == epoch);
         }
