@@ -70,6 +70,19 @@ choose_quick_options() {
     esac
 }
 
+# Sets $inlining to limits with which the optimizing compiler finishes sooner. They are for machines with few cores, where it competes
+# with the node for minutes. Only HotSpot's server VM knows them, and any choice of the user about inlining replaces all of them.
+choose_inlining_options() {
+    inlining=
+    case $user_options in
+        *-XX:*Inline*) return ;;
+    esac
+    cores=$(nproc 2>/dev/null) || return 0
+    if [ "$cores" -le 4 ] && [ -d "$home/lib/server" ] && ! names_option_file "$user_options"; then
+        inlining='-XX:MaxInlineLevel=3 -XX:FreqInlineSize=70 -XX:InlineSmallCode=700'
+    fi
+}
+
 # Shows on descriptor 3 the steps that process $1 writes to the file $2. Without a new step, the process prints its threads and is killed.
 watch_steps() {
     seconds=0 idle=0 last=
@@ -163,7 +176,8 @@ launch() {
     set -- ${QUORATE_JAVA_OPTS:-} -jar "$installation/quorate.jar" "$@"
     # Short commands start fastest with the quick compiler only; long-running ones need both compilers.
     case $command in
-        node | bench | backup) ;;
+        node) choose_inlining_options && set -- $inlining "$@" ;;
+        bench | backup) ;;
         *) choose_quick_options && set -- $quick "$@" ;;
     esac
     # The JVM ignores a class archive that another JVM made, and would say so at each command.

@@ -169,6 +169,32 @@ class LauncherTest {
     }
 
     @Test
+    void aNodeWithFewCoresLimitsInliningUnlessTheUserHasChosen() throws Exception {
+        launch("--version");
+        Path bin = Files.createDirectories(temp.resolve("jdk/bin"));
+        Files.writeString(bin.resolveSibling("release"), "JAVA_VERSION=\"17.0.1\"\n");
+        executable(Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$@\"\n"));
+        executable(Files.writeString(bin.resolve("nproc"), "#!/bin/sh\necho $CORES\n"));
+        environment.put("JAVA_HOME", bin.getParent().toString());
+        environment.put("PATH", bin + File.pathSeparator + System.getenv("PATH"));
+        environment.put("CORES", "4");
+        String limit = "-XX:FreqInlineSize";
+        assertThat(launch("node").out()).as("no server VM").contains("-jar").doesNotContain(limit);
+
+        Files.createDirectories(bin.resolveSibling("lib/server"));
+        assertThat(launch("node").out()).contains(limit);
+        for (String variable : List.of("QUORATE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
+            for (String value : List.of("-XX:+Inline", "-XX:MaxInlineLevel=9", "-XX:VMOptionsFile=f")) {
+                environment.put(variable, value);
+                assertThat(launch("node").out()).contains("-jar").doesNotContain(limit);
+            }
+            environment.remove(variable);
+        }
+        environment.put("CORES", "5");
+        assertThat(launch("node").out()).contains("-jar").doesNotContain(limit);
+    }
+
+    @Test
     void mallocArenasAreLimitedUnlessTheUserSetsALimit() throws Exception {
         launch("--version");
         Path bin = Files.createDirectories(temp.resolve("jdk/bin"));
