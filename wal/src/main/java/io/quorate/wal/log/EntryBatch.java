@@ -40,7 +40,7 @@ public record EntryBatch(ClusterId cluster, Generation generation, long clusterT
     private static final int CRC_AT = 60;
 
     public EntryBatch {
-        records = List.copyOf(records);
+        records = new BatchRecords(records);
         if (records.isEmpty()) {
             throw new IllegalArgumentException("batch without records");
         }
