@@ -78,7 +78,7 @@ choose_inlining_options() {
         *-XX:*Inline*) return ;;
     esac
     cores=$(nproc 2>/dev/null) || return 0
-    if [ "$cores" -le 4 ] && [ -d "$home/lib/server" ] && ! names_option_file "$user_options"; then
+    if [ "$cores" -le 2 ] && [ -d "$home/lib/server" ] && ! names_option_file "$user_options"; then
         inlining='-XX:MaxInlineLevel=3 -XX:FreqInlineSize=70 -XX:InlineSmallCode=700'
     fi
 }

@@ -177,7 +177,7 @@ class LauncherTest {
         executable(Files.writeString(bin.resolve("nproc"), "#!/bin/sh\necho $CORES\n"));
         environment.put("JAVA_HOME", bin.getParent().toString());
         environment.put("PATH", bin + File.pathSeparator + System.getenv("PATH"));
-        environment.put("CORES", "4");
+        environment.put("CORES", "2");
         String limit = "-XX:FreqInlineSize";
         assertThat(launch("node").out()).as("no server VM").contains("-jar").doesNotContain(limit);
 
@@ -190,7 +190,7 @@ class LauncherTest {
             }
             environment.remove(variable);
         }
-        environment.put("CORES", "5");
+        environment.put("CORES", "3");
         assertThat(launch("node").out()).contains("-jar").doesNotContain(limit);
     }
 
