@@ -20,6 +20,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
@@ -134,6 +135,7 @@ public final class GrpcWiring {
                                 new FramePort.Contexts(ofServer(tls.get(), ClientAuth.OPTIONAL), ofClient(tls.get()))));
         frames.serve(QuorateMethods.STREAM.getFullMethodName(), Delivery.EVENT_LOOP);
         frames.serve(EngineTransport.STREAM_METHOD, Delivery.EVENT_LOOP);
+        frames.serve(RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName(), Delivery.OWN_THREAD);
         return frames;
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.net.frames.Delivery;
 import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.compat.RatisGlobals;
@@ -101,7 +102,8 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 nodes,
                 settings.sendDelay(),
                 settings.electionTimeoutMax(),
-                settings.startPatience());
+                settings.startPatience(),
+                frames.dialer(Delivery.OWN_THREAD));
     }
 
     private RaftServer server() {

@@ -8,16 +8,20 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.util.function.CheckedFunction;
 
 /** Makes Ratis connect to a peer's current address. Ratis itself keeps the first address that it sees for an id. Thread-safe. */
 public final class RatisDialer {
     private static final PrivateMember CREATE_PROXY =
             PrivateMember.field("CheckedFunction", "util.PeerProxyMap", "createProxy");
+    private static final PrivateMember CHANNEL =
+            PrivateMember.field("ManagedChannel", "grpc.server.GrpcServerProtocolClient", "channel");
 
-    static final List<Requirement> REQUIRED = List.of(CREATE_PROXY);
+    static final List<Requirement> REQUIRED = List.of(CREATE_PROXY, CHANNEL);
 
     private final AddressBook book;
     private final Map<PeerId, String> dialled = new ConcurrentHashMap<>();
@@ -48,5 +52,12 @@ public final class RatisDialer {
                 moved.accept(peer);
             }
         });
+    }
+
+    /** Returns Ratis' current channel for entries to a peer. Ratis owns it, and closes it when the connections are renewed. */
+    public static ManagedChannel channel(RaftServer server, RaftPeerId peer) throws IOException {
+        return (ManagedChannel) CHANNEL.get(((RaftServerRpcWithProxy<?, ?>) server.getServerRpc())
+                .getProxies()
+                .getProxy(peer));
     }
 }

@@ -29,7 +29,7 @@ final class TransitionVotes {
 
     private static final PrivateMember STARTED = PrivateMember.field("AtomicBoolean", SERVER, "startComplete");
     private static final PrivateMember START = PrivateMember.method("void", SERVER, "startAsPeer", "RaftPeerRole");
-    private static final PrivateMember STATE = PrivateMember.method("ServerState", SERVER, "getState");
+    private static final PrivateMember STATE = PrivateMember.field("ServerState", SERVER, "state");
     private static final PrivateMember FOLLOW = PrivateMember.method(
             "CompletableFuture", SERVER, "changeToFollowerAndPersistMetadata", "long", "boolean", "Object");
     private static final PrivateMember LAST_ENTRY = PrivateMember.method("TermIndex", "ServerState", "getLastEntry");
@@ -49,7 +49,7 @@ final class TransitionVotes {
     TransitionVotes(RaftServer.Division division, RequestVoteRequestProto request) {
         this.division = division;
         this.info = division.getInfo();
-        this.state = STATE.invoke(division);
+        this.state = STATE.get(division);
         this.request = request;
         this.candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
     }

@@ -8,12 +8,14 @@ import io.quorate.statemachine.shard.peer.PeerCalls;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 
 /**
  * What the Raft groups of a node share.
  *
  * @param electionTimeoutMax the longest time that a follower waits for its leader
  * @param startPatience how long a new member may take to start
+ * @param entryTransport moves a stream of entries to frames if the follower offers them
  */
 public record RatisNode(
         Supplier<RaftServer> server,
@@ -25,4 +27,5 @@ public record RatisNode(
         NodeWatch nodes,
         Duration sendDelay,
         Duration electionTimeoutMax,
-        Duration startPatience) {}
+        Duration startPatience,
+        ClientInterceptor entryTransport) {}

@@ -2,24 +2,19 @@ package io.quorate.statemachine.raft.replication;
 
 import io.quorate.statemachine.raft.compat.StickySignal;
 import io.quorate.statemachine.raft.group.RaftView;
-import io.quorate.statemachine.raft.group.Witnesses;
-import io.quorate.statemachine.raft.group.Witnesses.Sending;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
-import io.quorate.statemachine.raft.storage.RatisCheckpoints;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.topology.Peer;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -27,8 +22,8 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
@@ -61,8 +56,8 @@ public final class PromptAppenders implements RpcType {
         };
     }
 
-    private static final class PromptAppender extends GrpcLogAppender
-            implements SharedHeartbeats.Follower, Senders.Sender {
+    private static final class PromptAppender extends CheckpointAppender
+            implements SharedHeartbeats.Follower, EntryStream.Owner {
         /** Between two of Ratis' own heartbeats: they keep its connection alive, and tell what all members have committed. */
         private static final long OWN_MILLIS = 30_000;
         /** A quiet follower's sender sleeps for as long; it is woken where it is needed earlier. */
@@ -78,12 +73,10 @@ public final class PromptAppenders implements RpcType {
         private final long requestBytes;
 
         private final Senders senders;
-        private final CheckpointTransfers transfers;
+        private final EntryStream stream;
+        private final CommitNotices notices;
         private final RemovalDelay removal;
         private final ForgottenEntries forgotten = new ForgottenEntries();
-        private final Witnesses witnesses;
-        private final boolean fromWitness;
-        private final boolean toWitness;
         private final AwaitForSignal signal;
         private final SharedHeartbeats heartbeats;
         private final Led led;
@@ -95,11 +88,9 @@ public final class PromptAppenders implements RpcType {
         private volatile Timestamp own;
         /** Nothing is held back beyond it, and the sender does not sleep past it. */
         private volatile long heldUntilNanos = System.nanoTime();
-        /** The follower was sent word of commits up to this index. Where that is lost, the next heartbeat has it again. */
-        private volatile long toldIndex = -1;
-        /** The follower needs a checkpoint, and may not be sent one now: see {@link Witnesses#inPlaceOf} and {@link io.quorate.statemachine.shard.health.TransferBackoff}. */
-        private volatile boolean withheld;
-        /** The last entry that was sent, perhaps by a sender that failed before this one, and when. Used by the sender's thread alone. */
+        /** The sender's thread will wake by itself when the hold ends. */
+        private volatile boolean wakesAfterHold;
+        /** The last entry that was sent, perhaps by a sender that failed before this one, and when. Guarded by the stream. */
         private long sentIndex = getRaftLog().getNextIndex() - 1;
 
         private long sentNanos = System.nanoTime();
@@ -111,11 +102,9 @@ public final class PromptAppenders implements RpcType {
             super(division, leader, follower);
             RaftContext shard = ((RaftContext.Source) division.getStateMachine()).context();
             this.senders = shard.senders();
-            this.transfers = new CheckpointTransfers(follower);
+            this.stream = new EntryStream(this, shard.node().entryTransport());
+            this.notices = new CommitNotices(senders.delayNanos());
             this.removal = new RemovalDelay(division, follower.getId(), senders);
-            this.witnesses = shard.witnesses();
-            this.fromWitness = shard.state().isWitness();
-            this.toWitness = RaftView.isWitness(follower.getPeer());
             this.requestBytes = RaftServerConfigKeys.Log.Appender.bufferByteLimit(
                             division.getRaftServer().getProperties())
                     .getSize();
@@ -145,7 +134,37 @@ public final class PromptAppenders implements RpcType {
         public CompletableFuture<LifeCycle.State> stopAsync() {
             heartbeats.remove(this);
             senders.remove(this);
+            stream.unregisterMetrics();
             return super.stopAsync();
+        }
+
+        @Override
+        public void run() throws IOException {
+            try {
+                super.run();
+            } finally {
+                stream.endCall();
+            }
+        }
+
+        @Override
+        public boolean hasPendingDataRequests() {
+            return stream.hasPending();
+        }
+
+        @Override
+        public boolean shouldSendAppendEntries() {
+            return hasAppendEntries() && !stream.isFull() || getHeartbeatWaitTimeMs() <= 0;
+        }
+
+        @Override
+        public void rewind(long firstIndex) {
+            getFollower().computeNextIndex(getNextIndexForError(firstIndex));
+        }
+
+        @Override
+        public long nextAfterRefusal(long firstIndex, long wantedIndex) {
+            return getNextIndexForInconsistency(firstIndex, wantedIndex);
         }
 
         /** Ratis calls it at each reply and each commit, too, most often for nothing: a switch of threads each time. */
@@ -154,9 +173,47 @@ public final class PromptAppenders implements RpcType {
             matchWhatANewcomerHasCommitted();
             matchAFullyCommittedLog();
             progress(); // notes when a reply came
-            if (shouldSendAppendEntries() && !holdsEntries() && !sendsOnlyHeartbeats()) {
+            if (shouldSendAppendEntries() && !holdsEntries() && !sendsOnlyHeartbeats() && !sendDirectly()) {
                 super.notifyLogAppender();
             }
+        }
+
+        /** Sends a lone small entry, which is in memory, on the calling thread. Returns false if the sender's thread is still needed. */
+        private boolean sendDirectly() {
+            if (!lacksOnlyTheLastEntry() || Thread.holdsLock(getServer())) {
+                return false;
+            }
+            synchronized (stream) {
+                long next = getFollower().getNextIndex();
+                if (!lacksOnlyTheLastEntry()) {
+                    return false;
+                }
+                try {
+                    LogEntryProto entry = getRaftLog().get(next);
+                    TermIndex previous = getPrevious(next);
+                    if (entry == null
+                            || previous == null
+                            || !entry.hasStateMachineLogEntry()
+                            || entry.getSerializedSize() >= LARGE_BYTES
+                            || removal.withholds(next)) {
+                        return false;
+                    }
+                    send(getLeaderState()
+                            .newAppendEntriesRequestProto(
+                                    getFollower(), List.of(entry), previous, stream.nextCallId()));
+                } catch (RaftLogIOException | IllegalStateException e) {
+                    LogAppender.LOG.debug("{}: entry {} is left to the sender's thread", this, next, e);
+                    return false;
+                }
+            }
+            return (wakesAfterHold || senders.delayNanos() == 0) && !shouldSendAppendEntries();
+        }
+
+        private boolean lacksOnlyTheLastEntry() {
+            return stream.isAccepted()
+                    && !stream.hasPending()
+                    && !stream.isFull()
+                    && getFollower().getNextIndex() == getRaftLog().getNextIndex() - 1;
         }
 
         /** Ratis learns of a match by new entries only: in an idle shard it would never let in who has them all already. */
@@ -193,6 +250,7 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+            stream.refused();
             forgotten.refused(getFollower(), replyNextIndex);
             return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
         }
@@ -208,7 +266,7 @@ public final class PromptAppenders implements RpcType {
         /** A follower applies, and answers reads, only what it knows to be committed. */
         private boolean owesCommit() {
             long committed = getRaftLog().getLastCommittedIndex();
-            return toldIndex < Math.min(committed, getFollower().getNextIndex() - 1)
+            return notices.toldIndex() < Math.min(committed, getFollower().getNextIndex() - 1)
                     && !mayHold()
                     && !hasPendingDataRequests()
                     && !hasAppendEntries();
@@ -219,101 +277,63 @@ public final class PromptAppenders implements RpcType {
             return owesCommit() ? 0 : super.getHeartbeatWaitTimeMs();
         }
 
-        private boolean lacksUnreadable() {
-            return senders.unreadable().has(getFollower().getNextIndex());
-        }
-
         private boolean sendsOnlyHeartbeats() {
-            return withheld
-                    || lacksUnreadable()
-                    || removal.withholds(getFollower().getNextIndex());
+            return awaitsCheckpoint() || removal.withholds(getFollower().getNextIndex());
         }
 
-        @Override
-        public Optional<String> problem() {
-            return transfers.problem();
-        }
-
-        @Override
-        public SnapshotInfo shouldInstallSnapshot() {
-            SnapshotInfo checkpoint = checkpointToSend();
-            if (checkpoint == null) {
-                transfers.notNeeded();
-                return null;
-            }
-            withheld = !RatisCheckpoints.maySend(checkpoint) || !transfers.tryStart(checkpoint.getIndex());
-            return withheld ? null : checkpoint;
-        }
-
-        private SnapshotInfo checkpointToSend() {
-            SnapshotInfo needed = neededCheckpoint();
-            if (needed == null || !fromWitness && !toWitness) {
-                withheld = false;
-                return needed;
-            }
-            FollowerInfo follower = getFollower();
-            Sending sending = witnesses.inPlaceOf(
-                    needed.getTermIndex(), fromWitness, RaftView.toPeer(follower.getPeer()), senders::matchIndex);
-            withheld = sending == Sending.NOTHING;
-            if (sending == Sending.LOG) {
-                follower.setAttemptedToInstallSnapshot();
-                follower.computeNextIndex(next -> Math.max(next, needed.getIndex() + 1));
-            }
-            return sending == Sending.POSITION ? needed : null;
-        }
-
-        @Override
-        public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(
-                String requestId, SnapshotInfo snapshot) {
-            return toWitness
-                    ? List.of(newInstallSnapshotNotificationRequest(snapshot.getTermIndex()).toBuilder()
-                            .setSnapshotChunk(Witnesses.sent(requestId, snapshot.getTermIndex()))
-                            .build())
-                    : transfers.watch(() -> new ChunkBuffers(
-                            super.newInstallSnapshotRequests(requestId, snapshot)
-                                    .iterator(),
-                            GrpcConfigKeys.Server.installSnapshotRequestElementLimit(
-                                    getServer().getRaftServer().getProperties())));
-        }
-
-        /** Null for none, as in Ratis. See {@link UnreadableLog}. */
-        private SnapshotInfo neededCheckpoint() {
-            SnapshotInfo needed = super.shouldInstallSnapshot();
-            if (needed != null || !lacksUnreadable()) {
-                return needed;
-            }
-            SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
-            return latest == null || senders.unreadable().has(latest.getIndex() + 1) ? null : latest;
-        }
-
+        /** Returns a heartbeat for Ratis to send, or null. Entries go on the {@link EntryStream} instead. */
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
-            transfers.finish(); // Ratis sends a heartbeat right after each transfer
-            repeatWhatIsNotAcknowledged();
+            finishTransfer(); // Ratis sends a heartbeat right after each transfer
+            synchronized (stream) {
+                stream.expire(System.nanoTime());
+                repeatWhatIsNotAcknowledged();
+                if (!heartbeat && !sendsOnlyHeartbeats() && getHeartbeatWaitTimeMs() > 0) {
+                    sendEntries();
+                    return null;
+                }
+                long committed = Math.min(
+                        getRaftLog().getLastCommittedIndex(), getFollower().getNextIndex() - 1);
+                AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, true);
+                if (!hasPendingDataRequests()) { // a heartbeat that may overtake entries tells of no commit
+                    notices.tell(committed, true, System.nanoTime());
+                }
+                return request;
+            }
+        }
+
+        private void sendEntries() throws RaftLogIOException {
+            if (stream.isFull()) {
+                return;
+            }
             long next = getFollower().getNextIndex();
-            long committed = getRaftLog().getLastCommittedIndex();
-            boolean pending = hasPendingDataRequests(); // a heartbeat that may overtake entries tells of no commit
-            if (!heartbeat && next <= committed && !lacksUnreadable()) { // what is newer is in memory
+            if (next <= getRaftLog().getLastCommittedIndex()) { // what is newer is in memory
                 senders.unreadable().search(getServer(), getFollowerId(), next, requestBytes);
             }
             AppendEntriesRequestProto request =
-                    super.newAppendEntriesRequest(callId, heartbeat || sendsOnlyHeartbeats());
-            if (request == null) { // Ratis' word for nothing to send
-                return null;
+                    super.newAppendEntriesRequest(stream.nextCallId(), sendsOnlyHeartbeats());
+            if (request != null) {
+                send(removal.trim(request));
             }
-            request = removal.trim(request);
+        }
+
+        private void send(AppendEntriesRequestProto request) {
             int entries = request.getEntriesCount();
-            if (entries > 0) {
-                boolean small = request.getSerializedSize() < Math.min(LARGE_BYTES, requestBytes / 2);
-                sentIndex = request.getEntries(entries - 1).getIndex();
-                sentNanos = System.nanoTime();
-                heldUntilNanos = sentNanos + (small ? senders.delayNanos() : 0);
+            if (entries == 0) {
+                return;
             }
-            if (entries > 0 || !pending) {
-                toldIndex = Math.min(committed, next - 1 + entries);
-            }
-            return request;
+            boolean small = request.getSerializedSize() < Math.min(LARGE_BYTES, requestBytes / 2);
+            sentIndex = request.getEntries(entries - 1).getIndex();
+            sentNanos = System.nanoTime();
+            heldUntilNanos = sentNanos + (small ? senders.delayNanos() : 0);
+            boolean urgent = !mayHold()
+                    || notices.toldIndex() < getServer().getRaftConf().getLogEntryIndex();
+            long told = notices.tell(request.getLeaderCommit(), urgent, sentNanos);
+            stream.send(
+                    told == request.getLeaderCommit()
+                            ? request
+                            : request.toBuilder().setLeaderCommit(told).build());
         }
 
         /**
@@ -340,9 +360,11 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         public long getWaitTimeMs() {
+            wakesAfterHold = false; // before the hold is read, which a direct send writes before it reads this
             long heldNanos = heldUntilNanos - System.nanoTime(); // first: at its end nobody signals
             long wait = super.getWaitTimeMs();
             if (heldNanos > 0) {
+                wakesAfterHold = true;
                 long held = TimeUnit.NANOSECONDS.toMillis(heldNanos) + 1;
                 return holdsEntries() ? held : Math.min(wait, held);
             }

@@ -1,0 +1,104 @@
+package io.quorate.statemachine.raft.replication;
+
+import io.quorate.statemachine.raft.group.RaftView;
+import io.quorate.statemachine.raft.group.Witnesses;
+import io.quorate.statemachine.raft.group.Witnesses.Sending;
+import io.quorate.statemachine.raft.storage.RatisCheckpoints;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.statemachine.SnapshotInfo;
+
+/** The part of a leader's sender that decides whether its follower gets a checkpoint, and which. */
+abstract class CheckpointAppender extends GrpcLogAppender implements Senders.Sender {
+    private final Senders senders;
+    private final Witnesses witnesses;
+    private final boolean fromWitness;
+    private final boolean toWitness;
+    private final CheckpointTransfers transfers;
+    /** The follower needs a checkpoint, and may not be sent one now: see {@link Witnesses#inPlaceOf} and {@link io.quorate.statemachine.shard.health.TransferBackoff}. */
+    private volatile boolean withheld;
+
+    CheckpointAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+        super(division, leader, follower);
+        RaftContext shard = ((RaftContext.Source) division.getStateMachine()).context();
+        this.senders = shard.senders();
+        this.transfers = new CheckpointTransfers(follower);
+        this.witnesses = shard.witnesses();
+        this.fromWitness = shard.state().isWitness();
+        this.toWitness = RaftView.isWitness(follower.getPeer());
+    }
+
+    /** Returns whether the follower can be sent no entries until it has a checkpoint. */
+    final boolean awaitsCheckpoint() {
+        return withheld || lacksUnreadable();
+    }
+
+    final void finishTransfer() {
+        transfers.finish();
+    }
+
+    private boolean lacksUnreadable() {
+        return senders.unreadable().has(getFollower().getNextIndex());
+    }
+
+    @Override
+    public Optional<String> problem() {
+        return transfers.problem();
+    }
+
+    @Override
+    public SnapshotInfo shouldInstallSnapshot() {
+        SnapshotInfo checkpoint = checkpointToSend();
+        if (checkpoint == null) {
+            transfers.notNeeded();
+            return null;
+        }
+        withheld = !RatisCheckpoints.maySend(checkpoint) || !transfers.tryStart(checkpoint.getIndex());
+        return withheld ? null : checkpoint;
+    }
+
+    private SnapshotInfo checkpointToSend() {
+        SnapshotInfo needed = neededCheckpoint();
+        if (needed == null || !fromWitness && !toWitness) {
+            withheld = false;
+            return needed;
+        }
+        FollowerInfo follower = getFollower();
+        Sending sending = witnesses.inPlaceOf(
+                needed.getTermIndex(), fromWitness, RaftView.toPeer(follower.getPeer()), senders::matchIndex);
+        withheld = sending == Sending.NOTHING;
+        if (sending == Sending.LOG) {
+            follower.setAttemptedToInstallSnapshot();
+            follower.computeNextIndex(next -> Math.max(next, needed.getIndex() + 1));
+        }
+        return sending == Sending.POSITION ? needed : null;
+    }
+
+    @Override
+    public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String requestId, SnapshotInfo snapshot) {
+        return toWitness
+                ? List.of(newInstallSnapshotNotificationRequest(snapshot.getTermIndex()).toBuilder()
+                        .setSnapshotChunk(Witnesses.sent(requestId, snapshot.getTermIndex()))
+                        .build())
+                : transfers.watch(() -> new ChunkBuffers(
+                        super.newInstallSnapshotRequests(requestId, snapshot).iterator(),
+                        GrpcConfigKeys.Server.installSnapshotRequestElementLimit(
+                                getServer().getRaftServer().getProperties())));
+    }
+
+    /** Null for none, as in Ratis. See {@link UnreadableLog}. */
+    private SnapshotInfo neededCheckpoint() {
+        SnapshotInfo needed = super.shouldInstallSnapshot();
+        if (needed != null || !lacksUnreadable()) {
+            return needed;
+        }
+        SnapshotInfo latest = getServer().getStateMachine().getLatestSnapshot();
+        return latest == null || senders.unreadable().has(latest.getIndex() + 1) ? null : latest;
+    }
+}

@@ -1,0 +1,280 @@
+package io.quorate.statemachine.raft.replication;
+
+import io.quorate.statemachine.raft.compat.RatisDialer;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.grpc.metrics.GrpcServerMetrics;
+import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries a leader's entries to one follower, as a call of Ratis' own AppendEntries method. Unlike Ratis' stream, it can move to frames,
+ * any thread can send on it without blocking, and it starts no timer for a request. Heartbeats and checkpoints stay with Ratis.
+ *
+ * <p>Thread-safe. A sender holds this object's monitor from reading the follower's next index until {@link #send} returns. The owner is
+ * called without that monitor, except for {@link Owner#rewind} and {@link Owner#nextAfterRefusal}.
+ */
+final class EntryStream {
+    private static final Logger log = LoggerFactory.getLogger(EntryStream.class);
+
+    /** A call without a reply for this long is ended, which frees the socket of an idle shard and replaces a stalled one. */
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Replies are requested in bulk, because each request to gRPC wakes its event loop. */
+    private static final int REPLIES_PER_GRANT = 256;
+
+    /** The sender that decides what goes on the stream. */
+    interface Owner extends LogAppender {
+        /** The follower failed on the request that starts at this index. */
+        void rewind(long firstIndex);
+
+        /** Returns where to continue after a request did not fit the follower's log. */
+        long nextAfterRefusal(long firstIndex, long wantedIndex);
+    }
+
+    private record Request(long firstIndex, long sentNanos, Timekeeper.Context latency) {}
+
+    private final Owner owner;
+    private final FollowerInfo follower;
+    private final String followerId;
+    private final ClientInterceptor transport;
+    private final GrpcServerMetrics metrics;
+    private final int maxPending;
+    private final long timeoutNanos;
+
+    /** Unanswered requests by call id. Changed only under the monitor. */
+    private final Map<Long, Request> pending = new ConcurrentHashMap<>();
+
+    private volatile Optional<Call> current = Optional.empty();
+    private long nextCallId;
+
+    EntryStream(Owner owner, ClientInterceptor transport) {
+        this.owner = owner;
+        this.follower = owner.getFollower();
+        this.followerId = follower.getId().toString();
+        this.transport = transport;
+        RaftProperties properties = owner.getServer().getRaftServer().getProperties();
+        this.maxPending = GrpcConfigKeys.Server.leaderOutstandingAppendsMax(properties);
+        this.timeoutNanos = RaftServerConfigKeys.Rpc.requestTimeout(properties).toLong(TimeUnit.NANOSECONDS);
+        this.metrics = new GrpcServerMetrics(owner.getServer().getMemberId().toString());
+        metrics.addPendingRequestsCount(followerId, pending::size);
+    }
+
+    boolean hasPending() {
+        return !pending.isEmpty();
+    }
+
+    /** Returns whether the follower accepted the last request that it answered on the open call. */
+    boolean isAccepted() {
+        Optional<Call> open = current;
+        return open.isPresent() && open.get().accepted;
+    }
+
+    /** Returns whether the next request must wait. Requests go one at a time until the follower accepts one. */
+    boolean isFull() {
+        Optional<Call> open = current;
+        return open.isPresent()
+                && (pending.size() >= (open.get().accepted ? maxPending : 1)
+                        || !open.get().call.isReady());
+    }
+
+    synchronized long nextCallId() {
+        return nextCallId++;
+    }
+
+    /** Sends a request that has entries, and moves the follower's next index past them. */
+    synchronized void send(AppendEntriesRequestProto request) {
+        if (!owner.isRunning()) {
+            return; // The request may have been read from a log that another leader has changed.
+        }
+        if (current.isEmpty() && !open()) {
+            return;
+        }
+        long first = request.getEntries(0).getIndex();
+        metrics.onRequestCreate(false);
+        Timekeeper.Context latency =
+                metrics.getGrpcLogAppenderLatencyTimer(followerId, false).time();
+        pending.put(request.getServerRequest().getCallId(), new Request(first, System.nanoTime(), latency));
+        follower.updateNextIndex(first + request.getEntriesCount());
+        follower.updateLastRpcSendTime(false);
+        current.get().sent++;
+        current.get().call.sendMessage(request);
+    }
+
+    private boolean open() {
+        try {
+            Call opened = new Call(RatisDialer.channel(owner.getServer().getRaftServer(), follower.getId()));
+            opened.call.start(opened, new Metadata());
+            opened.call.request(2 * REPLIES_PER_GRANT);
+            current = Optional.of(opened);
+            return true;
+        } catch (IOException e) {
+            log.debug("{}: the connection is being closed", follower.getName(), e);
+            follower.getErrorState().updateErrorCount(true);
+            return false;
+        }
+    }
+
+    /** Stops waiting for overdue replies. The next heartbeat then finds out what the follower has. */
+    synchronized void expire(long nowNanos) {
+        for (Iterator<Request> requests = pending.values().iterator(); requests.hasNext(); ) {
+            Request request = requests.next();
+            if (nowNanos - request.sentNanos() > timeoutNanos) {
+                requests.remove();
+                request.latency().stop();
+                metrics.onRequestTimeout(followerId, false);
+                follower.getErrorState().updateErrorCount(true);
+                LogAppender.LOG.warn(
+                        "{}: no reply in time to the entries from {}", follower.getName(), request.firstIndex());
+            }
+        }
+        if (!hasPending() && current.isPresent() && nowNanos - current.get().repliedNanos > SILENCE_NANOS) {
+            if (current.get().sent > current.get().replies) {
+                current.get().call.cancel("the follower does not reply", null);
+                current = Optional.empty();
+            }
+            endCall();
+        }
+    }
+
+    /** The follower's log does not fit, so the requests in flight will be refused as well. */
+    synchronized void refused() {
+        pending.clear();
+        current.ifPresent(open -> open.accepted = false);
+    }
+
+    /** What was sent is still delivered. */
+    synchronized void endCall() {
+        current.ifPresent(open -> open.call.halfClose());
+        current = Optional.empty();
+        pending.clear();
+    }
+
+    void unregisterMetrics() {
+        metrics.unregister();
+    }
+
+    /** One call. Its events are ignored once it is no longer the current one. */
+    private final class Call extends ClientCall.Listener<AppendEntriesReplyProto> {
+        private final ManagedChannel channel;
+        private final ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> call;
+        private volatile boolean accepted;
+        private long repliedNanos = System.nanoTime();
+        private long sent;
+        private long replies;
+
+        Call(ManagedChannel channel) {
+            this.channel = channel;
+            this.call = transport.interceptCall(
+                    RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), CallOptions.DEFAULT, channel);
+        }
+
+        private boolean isCurrent() {
+            return current.isPresent() && current.get() == this;
+        }
+
+        @Override
+        public void onReady() {
+            if (owner.isRunning()) {
+                owner.notifyLogAppender();
+            }
+        }
+
+        @Override
+        public void onMessage(AppendEntriesReplyProto reply) {
+            boolean matched;
+            synchronized (EntryStream.this) {
+                if (!isCurrent() || !owner.isRunning()) {
+                    return;
+                }
+                matched = account(reply);
+            }
+            if (matched) {
+                owner.getLeaderState().onFollowerSuccessAppendEntries(follower);
+            }
+            if (reply.getResult() == AppendResult.SUCCESS) {
+                owner.getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+            } else if (reply.getResult() == AppendResult.NOT_LEADER && owner.onFollowerTerm(reply.getTerm())) {
+                return;
+            }
+            owner.notifyLogAppender();
+        }
+
+        /** Returns whether the match index has risen. */
+        private boolean account(AppendEntriesReplyProto reply) {
+            Request request = pending.remove(reply.getServerReply().getCallId());
+            if (request != null) {
+                request.latency().stop();
+            }
+            replies++;
+            if (replies % REPLIES_PER_GRANT == 0) {
+                call.request(REPLIES_PER_GRANT);
+            }
+            repliedNanos = System.nanoTime();
+            accepted = reply.getResult() == AppendResult.SUCCESS;
+            follower.updateLastRpcResponseTime();
+            follower.getErrorState().updateErrorCount(!accepted);
+            if (accepted) {
+                metrics.onRequestSuccess(followerId, false);
+                follower.updateNextIndex(reply.getMatchIndex() + 1);
+                return follower.updateMatchIndex(reply.getMatchIndex());
+            }
+            if (reply.getResult() == AppendResult.INCONSISTENCY) {
+                metrics.onRequestInconsistency(followerId);
+                long first = request == null ? RaftLog.INVALID_LOG_INDEX : request.firstIndex();
+                follower.setNextIndex(owner.nextAfterRefusal(first, reply.getNextIndex()));
+            } else {
+                metrics.onRequestNotLeader(followerId);
+            }
+            return false;
+        }
+
+        /** Unless the follower names a request that failed, the next index stays, so that a node that is down causes no log reads. */
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            synchronized (EntryStream.this) {
+                if (!isCurrent() || !owner.isRunning()) {
+                    return;
+                }
+                Request failed = pending.get(GrpcUtil.getCallId(status.asRuntimeException(trailers)));
+                if (failed != null) {
+                    owner.rewind(failed.firstIndex());
+                }
+                current = Optional.empty();
+                pending.clear();
+            }
+            metrics.onRequestRetry();
+            if (follower.getErrorState().updateErrorCount(true) == 1) {
+                LogAppender.LOG.warn(
+                        "{}: sending entries failed: {} {}",
+                        follower.getName(),
+                        status.getCode(),
+                        status.getDescription());
+            }
+            channel.resetConnectBackoff();
+            owner.notifyLogAppender();
+        }
+    }
+}
