@@ -44,7 +44,7 @@ public final class CompareConditions {
                     + PeerServers.jraftVersion(Path.of(plan.peers())).orElseThrow()
                     + ": default settings, except that it syncs votes and takes a snapshot every minute (Quorate also takes one by log size). It has"
                     + " no client protocol, so clients use a pipelined TCP front end. Its state machine uses the RocksDB release that SOFAJRaft"
-                    + " depends on, with Quorate's tuning, batched writes and no WAL. JVM options: "
+                    + " depends on, with Quorate's tuning (but unpaced compactions), batched writes and no WAL. JVM options: "
                     + String.join(" ", plan.jvmArgs())
                     + ", without an application class archive.");
         }
