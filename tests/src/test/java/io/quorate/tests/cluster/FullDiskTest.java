@@ -3,6 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.rocksdb.IdleStores;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -19,6 +20,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -182,5 +184,33 @@ class FullDiskTest {
             return cluster.shard(node, shard).status().health().isPresent();
         });
         assertThat(cluster.shard(node, shard).status().health().orElse("")).containsIgnoringCase("no space left");
+    }
+
+    @Test
+    void idleShardsAreReadWithoutAFreeBlockAndWrittenOnceThereIsRoom() throws Exception {
+        run("mount", "-o", "remount,size=256m", directory.resolve("n1").toString());
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory, List.of(Ledger::new), config -> config.withDiskReserve(RESERVE))) {
+            cluster.startAll(1);
+            Map<ShardDescriptor, Lsn> shards = new HashMap<>();
+            for (int i = 0; i < 18; i++) {
+                ShardDescriptor shard = cluster.bootstrap(1, "s" + i, Ledger.NAME);
+                awaitCommit(cluster, shard);
+                shards.put(shard, ((Committed) append(cluster.leader(shard), PATIENCE)).lsn());
+            }
+            IdleStores stores = cluster.host("n1").shards().idleStores();
+            Awaitility.await().atMost(PATIENCE).until(() -> stores.openCount() < shards.size());
+            fill("n1", 0);
+
+            shards.forEach((shard, lsn) -> assertThat(cluster.shard("n1", shard)
+                            .query(Ledger.key(lsn), ReadConsistency.LINEARIZABLE, PATIENCE)
+                            .join()
+                            .value()
+                            .utf8())
+                    .startsWith("entry"));
+
+            makeRoom("n1");
+            shards.keySet().forEach(shard -> awaitCommit(cluster, shard));
+        }
     }
 }

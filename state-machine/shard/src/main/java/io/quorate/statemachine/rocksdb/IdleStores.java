@@ -40,7 +40,7 @@ public final class IdleStores {
      * Takes over a store. Other kinds than RocksDB are returned as they are.
      *
      * @param quiet tells whether the shard has no requests, so that a use is only a checkpoint or a comparison
-     * @param failed is told if the store does not open again, after which every use of it fails
+     * @param failed is told if the store does not open again, after which every use of it fails; on a full disk, only writes do
      */
     public StateStore manage(StateStore store, BooleanSupplier quiet, Consumer<StateStoreException> failed) {
         if (!(store instanceof RocksDbStateStore rocks)) {

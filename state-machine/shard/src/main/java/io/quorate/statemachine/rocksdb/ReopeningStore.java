@@ -89,6 +89,7 @@ final class ReopeningStore implements StateStore {
                         : MIN_TIMEOUT_NANOS;
                 used = true;
                 all.opened(this);
+                database.get().failure().ifPresent(failed);
             } catch (RuntimeException e) {
                 ended = Optional.of(
                         new StateStoreException("the idle store cannot be opened again: " + e.getMessage(), e));

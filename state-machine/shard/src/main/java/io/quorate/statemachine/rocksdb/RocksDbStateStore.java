@@ -11,6 +11,7 @@ import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.io.DiskErrors;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -98,6 +99,16 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, C
             reopened.reportDamageTo(listener);
             return reopened;
         });
+    }
+
+    RocksDbStateStore refusingWrites(StateStoreException cause) {
+        failure = cause;
+        budget.remove(this);
+        return this;
+    }
+
+    Optional<StateStoreException> failure() {
+        return Optional.ofNullable(failure);
     }
 
     /** Flushes, and returns true if a close would lose neither an earlier write nor the work of a compaction. */

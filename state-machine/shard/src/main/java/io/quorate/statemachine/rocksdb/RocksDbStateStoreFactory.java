@@ -5,6 +5,7 @@ import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -132,7 +133,19 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
                 .reopenedBy(position -> reopen(directory, position, inherited));
     }
 
+    /** On a full disk, the store serves reads and refuses writes, like one whose flush has failed. */
     private RocksDbStateStore reopen(Path directory, Position expected, List<FileEntry> inherited) {
+        try {
+            return reopen(directory, expected, inherited, false);
+        } catch (StateStoreException e) {
+            if (!DiskErrors.isDiskFull(e)) {
+                throw e;
+            }
+            return reopen(directory, expected, inherited, true).refusingWrites(e);
+        }
+    }
+
+    private RocksDbStateStore reopen(Path directory, Position expected, List<FileEntry> inherited, boolean readOnly) {
         if (!inUse.add(directory)) {
             throw new StateStoreException(directory + " is in use by another store of this process");
         }
@@ -140,7 +153,9 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
         try {
             LiveDirectory live = LiveDirectory.resume(directory);
             undo.push(() -> release(live));
-            StoreDatabase database = StoreDatabase.open(shared, directory, false);
+            StoreDatabase database = readOnly
+                    ? StoreDatabase.openReadOnly(shared, directory)
+                    : StoreDatabase.open(shared, directory, false);
             undo.push(database::close);
             return store(live, database, expected, inherited);
         } catch (IOException | RocksDBException | RuntimeException e) {

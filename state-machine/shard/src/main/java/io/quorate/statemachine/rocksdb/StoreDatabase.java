@@ -65,6 +65,17 @@ final class StoreDatabase implements AutoCloseable {
         }
     }
 
+    /** Opens a live directory without writing a byte. */
+    static StoreDatabase openReadOnly(SharedMemory shared, Path directory) throws RocksDBException {
+        Options options = shared.options(false);
+        try {
+            return new StoreDatabase(options, RocksDB.openReadOnly(options, directory.toString()));
+        } catch (RocksDBException | RuntimeException e) {
+            options.close();
+            throw e;
+        }
+    }
+
     /**
      * What a directory holds.
      *

@@ -4,19 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.wal.io.DiskErrors;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A really full file system; mounts one of 8 MiB, so it needs root on Linux. */
 @Tag("chaos")
@@ -123,6 +131,37 @@ class DiskFullTest {
         Files.delete(mount.resolve("ballast"));
         try (StateStore store = factory.open(mount.resolve("live"), Optional.of(checkpoint))) {
             assertThat(store.position()).isEqualTo(States.position(0));
+        }
+    }
+
+    /** The amount of free space decides at which step RocksDB's opening fails. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void aClosedIdleStoreIsReadOnAFullDisk(int freeBlocks) throws IOException {
+        AtomicLong nanos = new AtomicLong();
+        IdleStores idle = new IdleStores(() -> nanos.addAndGet(TimeUnit.HOURS.toNanos(1)), () -> false, 0);
+        ReplicaHealth health = new ReplicaHealth();
+        Map<Bytes, Bytes> rows = Map.of(States.key(0), States.noise(0, 10), States.key(1), States.noise(1, 300_000));
+        try (StateStore store = idle.manage(
+                factory.open(mount.resolve("live"), Optional.empty()), () -> true, health::storeRanOutOfSpace)) {
+            rows.forEach((key, value) -> States.put(store, store.position().index() + 1, key, value));
+            idle.closeUnused();
+            idle.closeUnused();
+            assertThat(idle.openCount()).isZero();
+            Files.write(mount.resolve("free"), new byte[freeBlocks * 4_096]);
+            fill(mount.resolve("ballast"));
+            Files.delete(mount.resolve("free"));
+
+            try (StateSnapshot snapshot = store.snapshot()) {
+                assertThat(States.all(snapshot.view(Keyspace.USER))).isEqualTo(rows);
+            }
+            rows.forEach((key, value) ->
+                    assertThat(store.view(Keyspace.USER).get(key)).contains(value));
+            if (freeBlocks == 0) {
+                assertThat(health.ranOutOfSpace()).isTrue();
+                assertThatThrownBy(() -> States.put(store, 2, States.key(2), Bytes.EMPTY))
+                        .matches(DiskErrors::isDiskFull);
+            }
         }
     }
 

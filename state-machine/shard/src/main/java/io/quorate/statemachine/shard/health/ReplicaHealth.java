@@ -151,6 +151,14 @@ public final class ReplicaHealth {
         refusal = Optional.of(why);
     }
 
+    /** Returns true if a full disk is all that ails the store. Its group is then reopened once there is room. */
+    public synchronized boolean storeRanOutOfSpace(Throwable failure) {
+        activity.note();
+        boolean full = OutOfSpace.isCauseOf(failure);
+        ranOutOfSpace |= full;
+        return full;
+    }
+
     /** Stops a replica whose store does not open, and returns true if nothing else forbids reopening its group. */
     public synchronized boolean storeFailed(String why) {
         boolean mayReopen = !logBroken && !closing && refusal.isEmpty();

@@ -356,6 +356,10 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     /** Has the state rebuilt from the checkpoint and the log. If those are damaged too, the reopening reports that. */
     void storeFailed(StateStoreException failure) {
+        if (health.storeRanOutOfSpace(failure)) {
+            log.warn("[{}/{}] is read-only until its disk has room", shared.self(), descriptor.shard());
+            return;
+        }
         log.error("[{}/{}] stops until its state is rebuilt", shared.self(), descriptor.shard(), failure);
         if (health.storeFailed(failure.getMessage())) {
             shared.reopen().accept(descriptor.groupId());
