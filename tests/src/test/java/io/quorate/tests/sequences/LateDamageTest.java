@@ -8,6 +8,7 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -172,5 +173,65 @@ class LateDamageTest {
 
         awaitDamage("alone", "has checksum");
         await().atMost(Waiting.LIMIT).until(() -> damage(other, "alone").contains("has checksum"));
+    }
+
+    @Test
+    void aRaftLeaderDoesNotSendWhatItsScrubFoundDamaged() {
+        createAlone();
+        Harm.FLIP.apply(file("alone", "blob"));
+        cluster.attempt("repair --scrub --timeout 3s");
+        awaitDamage("alone", "has checksum");
+        Machine other = cluster.nodes.get(1);
+
+        cluster.attempt("peers add alone " + other.address() + " --observer --timeout 3s");
+
+        assertThat(other.directory.resolve("shards/alone.shard")).exists();
+        assertThat(Disk.tree(other.directory)).noneMatch(file -> file.toString().endsWith(".blob"));
+    }
+
+    @Test
+    void checkpointsThatInheritDamageDoNotDisplaceTheLastIntactOne() throws IOException {
+        List<String> shards = List.of("raft", "paxos");
+        for (String shard : shards) {
+            try (ClusterAdmin admin = cluster.admin()) {
+                admin.typed()
+                        .createShard(
+                                new ShardId(shard), "kv", List.of(new NodeId(victim.name)), 1, Consensus.of(shard));
+            }
+            putAndCheckpoint(shard, "first");
+            fill(shard);
+        }
+        victim.stop();
+        shards.forEach(shard -> Harm.FLIP.apply(file(shard, "blob")));
+        victim.start();
+        for (String shard : shards) {
+            List.of("second", "third", "fourth").forEach(key -> putAndCheckpoint(shard, key));
+            awaitDamage(shard, "has checksum");
+        }
+        victim.stop();
+        victim.start();
+
+        await().atMost(Waiting.LIMIT).until(() -> cluster.setAside(victim).size() == shards.size());
+        assertThat(cluster.setAside(victim)).allSatisfy(copy -> {
+            assertThat(copy.lastLsn()).as(copy.toString()).isGreaterThanOrEqualTo(8);
+            assertThat(cluster.salvage(copy)).contains("first", "fourth");
+        });
+        for (String shard : shards) {
+            String pattern = ".*" + cluster.shards.get(shard).groupId() + ".*/checkpoint\\.[0-9_]+";
+            assertThat(Disk.tree(victim.directory)
+                            .filter(file -> file.toString().matches(pattern)))
+                    .hasSize(4)
+                    .anyMatch(checkpoint -> Disk.tree(checkpoint)
+                            .noneMatch(file -> file.toString().endsWith(".blob")));
+        }
+    }
+
+    private void putAndCheckpoint(String shard, String key) {
+        try (QuorateClient client =
+                        QuorateClient.create(ClientConfig.of(victim.address()).withTimeout(Waiting.LIMIT));
+                ClusterAdmin admin = cluster.admin()) {
+            KvClient.of(client.shard(new ShardId(shard))).put(Bytes.utf8(key), Bytes.EMPTY);
+            admin.typed().checkpoint(new ShardId(shard));
+        }
     }
 }

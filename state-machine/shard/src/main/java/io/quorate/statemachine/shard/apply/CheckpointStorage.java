@@ -63,6 +63,11 @@ public final class CheckpointStorage {
             return true;
         }
 
+        /** Returns whether the oldest checkpoints and the log must stay for a salvage, because later checkpoints may inherit damage. */
+        default boolean keepsFallback() {
+            return false;
+        }
+
         /** Is told when a transfer begins, because a receiver that finds damage does not tell the sender. Does not block. */
         default void sending() {}
 
@@ -251,10 +256,11 @@ public final class CheckpointStorage {
                 : KEPT;
     }
 
-    /** Deletes all but the newest two and those that are being sent. */
+    /** Deletes all but the newest two, those that are being sent, and a {@linkplain Checks#keepsFallback fallback}. */
     public void deleteOld() throws IOException {
         List<StateCheckpoint> all = list();
-        for (StateCheckpoint old : all.subList(0, Math.max(0, all.size() - kept(all)))) {
+        int end = Math.max(0, all.size() - kept(all));
+        for (StateCheckpoint old : all.subList(checks.keepsFallback() ? Math.min(KEPT, end) : 0, end)) {
             Sending sending = sendings.get(old.index());
             if (sending == null || !sending.isWithin(LEASE_NANOS)) {
                 DurableFiles.deleteTree(old.directory());

@@ -218,6 +218,7 @@ public final class ReplicaDriver implements GroupListener {
         CheckpointStorage checkpoints = state.checkpoints();
         return checkpoints
                 .latest()
+                .filter(newest -> !checkpoints.checks().keepsFallback())
                 .map(newest ->
                         kept.purgeable(newest.index(), slowest, checkpoints.sent(), checkpoints.isShortOfSpace()))
                 .orElse(-1L);

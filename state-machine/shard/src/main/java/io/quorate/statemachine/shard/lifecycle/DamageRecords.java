@@ -48,6 +48,9 @@ final class DamageRecords {
     /** The same for the files of open stores. A scrub does not read all of those, so it cannot clear these. */
     private final Map<UUID, Finding> stores = new ConcurrentHashMap<>();
 
+    /** The groups in {@link #running} whose finding is in a checkpoint. A leader with a damaged log must still send its checkpoint. */
+    private final Set<UUID> checkpoints = ConcurrentHashMap.newKeySet();
+
     /** The shards whose files cannot be read, by name. */
     private final Map<String, String> unreadable = new ConcurrentHashMap<>();
 
@@ -114,6 +117,7 @@ final class DamageRecords {
     /** Replaces what is known about a replica that was opened. */
     void found(ShardDescriptor shard, Optional<String> what) {
         if (what.isEmpty()) {
+            checkpoints.remove(shard.groupId());
             running.remove(shard.groupId());
         } else if (running.put(shard.groupId(), new Finding(shard.shard(), SetAsideReplica.DAMAGED + what.get()))
                 == null) {
@@ -127,6 +131,15 @@ final class DamageRecords {
             log.error("[{}/{}] is damaged: {}", self, shard.shard(), what);
             noteSuspect(shard);
         }
+    }
+
+    void foundInCheckpoint(ShardDescriptor shard, String what) {
+        checkpoints.add(shard.groupId());
+        found(shard, Optional.of(what));
+    }
+
+    boolean affectsCheckpoints(UUID group) {
+        return stores.containsKey(group) || checkpoints.contains(group);
     }
 
     Set<UUID> damagedStores() {
@@ -203,6 +216,7 @@ final class DamageRecords {
         delete(shard.shard() + LEAVING);
         delete(shard.shard() + SUSPECT);
         stores.remove(shard.groupId());
+        checkpoints.remove(shard.groupId());
         closed.remove(shard.groupId());
         running.remove(shard.groupId());
         orphans.remove(shard.groupId());

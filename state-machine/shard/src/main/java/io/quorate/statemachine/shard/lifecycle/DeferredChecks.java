@@ -55,6 +55,12 @@ final class DeferredChecks {
     /** The voters that each damaged replica has asked to lead. Each is asked once, because all of them may be damaged. */
     private final Map<UUID, Set<PeerId>> asked = new HashMap<>();
 
+    /** The damaged groups whose checkpoints another member has needed. */
+    private final Set<UUID> withheld = ConcurrentHashMap.newKeySet();
+
+    /** The spare bytes of the disk at which each group gives up its fallback. */
+    private final Map<UUID, Long> fallbackLimits = new ConcurrentHashMap<>();
+
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile boolean starting = true;
     private CompletableFuture<?> transfer = CompletableFuture.completedFuture(null);
@@ -75,7 +81,7 @@ final class DeferredChecks {
     }
 
     /** Takes over the check of a replica's checkpoint, or returns false if the caller has to do it now. */
-    boolean tryDefer(ShardDescriptor shard) {
+    synchronized boolean tryDefer(ShardDescriptor shard) {
         boolean defers = starting && !damage.isSuspect(shard);
         if (defers) {
             unread.put(shard.groupId(), shard);
@@ -84,7 +90,7 @@ final class DeferredChecks {
     }
 
     /** Must be called once the start has opened the replicas. */
-    void start() throws IOException {
+    synchronized void start() throws IOException {
         DurableFiles.deleteTree(links);
         starting = false;
         if (!unread.isEmpty()) {
@@ -97,7 +103,22 @@ final class DeferredChecks {
             awaited.add(shard.groupId());
             return false;
         }
-        return !damage.damagedStores().contains(shard.groupId());
+        if (damage.affectsCheckpoints(shard.groupId())) {
+            withheld.add(shard.groupId());
+            return false;
+        }
+        return true;
+    }
+
+    /** An unread or damaged replica keeps its fallback until half of the disk's spare space is gone. */
+    boolean keepsFallback(UUID group) {
+        if (!unread.containsKey(group) && !damage.affectsCheckpoints(group)) {
+            fallbackLimits.remove(group);
+            return false;
+        }
+        disk.look();
+        long spare = disk.spareBytes();
+        return spare > fallbackLimits.merge(group, spare / 2, (limit, half) -> spare > limit ? limit : Long.MAX_VALUE);
     }
 
     void sending(ShardDescriptor shard) {
@@ -177,8 +198,11 @@ final class DeferredChecks {
 
     /** One thread calls this about once a second. */
     void tick() {
-        asked.keySet().retainAll(damage.damagedStores());
-        for (UUID group : damage.damagedStores()) {
+        withheld.removeIf(group -> !damage.affectsCheckpoints(group));
+        Set<UUID> unfit = new HashSet<>(withheld);
+        unfit.addAll(damage.damagedStores());
+        asked.keySet().retainAll(unfit);
+        for (UUID group : unfit) {
             host.lives().served().find(group).ifPresent(served -> handOver(group, served.shard()));
         }
     }

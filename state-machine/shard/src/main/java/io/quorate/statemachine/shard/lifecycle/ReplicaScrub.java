@@ -111,14 +111,17 @@ final class ReplicaScrub {
         for (HostedShard replica : replicas) {
             ShardDescriptor shard = replica.descriptor();
             progress.accept("checking the files of shard " + shard.shard());
-            Optional<String> found = shared.computeIfAbsent(
+            Optional<String> inLog = shared.computeIfAbsent(
                             shard.consensus().engine(),
                             engine -> find(slow -> lives.engine(shard).scrubShared(pace(slow)), throttled))
-                    .or(() -> find(slow -> lives.engine(shard).scrub(shard.groupId(), pace(slow)), throttled))
-                    .or(() -> find(slow -> checkCheckpoint(shard, slow), throttled));
+                    .or(() -> find(slow -> lives.engine(shard).scrub(shard.groupId(), pace(slow)), throttled));
+            Optional<String> inCheckpoint =
+                    inLog.isPresent() ? Optional.empty() : find(slow -> checkCheckpoint(shard, slow), throttled);
             synchronized (lives) {
                 if (host.find(shard.shard()).equals(Optional.of(replica))) {
-                    lives.damage().found(shard, found);
+                    inCheckpoint.ifPresentOrElse(
+                            what -> lives.damage().foundInCheckpoint(shard, what),
+                            () -> lives.damage().found(shard, inLog));
                 }
             }
         }

@@ -60,6 +60,11 @@ final class ReplicaStores implements StateStoreFactory, CheckpointStorage.Checks
     }
 
     @Override
+    public boolean keepsFallback() {
+        return checks.keepsFallback(shard.groupId());
+    }
+
+    @Override
     public void verifyReceived(Path checkpoint) {
         try {
             if (!FileCheckpoint.hasPartsIn(checkpoint) && plain.defersChecks(checkpoint)) {
