@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import javax.net.ssl.KeyManager;
@@ -61,7 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A Paxos shard on three nodes with TLS and roles. Node n3 has frames turned off. */
+/** A Paxos shard and a Raft shard on three nodes with TLS and roles. Node n3 has frames turned off. */
 @Tag("integration")
 class SecuredFramesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -110,6 +111,7 @@ class SecuredFramesTest {
             NodeBuilder builder = QuorateNode.builder(name, address, directory.resolve(name))
                     .bootstrap(ADDRESSES)
                     .initialShard("data", "kv", new Consensus("paxos", Map.of()))
+                    .initialShard("raft", "kv")
                     .tls(credentials.certificate(name))
                     .access(POLICY)
                     .raft(RatisSettings.manyShards().withFrames(!name.equals("n3")));
@@ -156,6 +158,43 @@ class SecuredFramesTest {
                     .isEqualTo(RejectReason.PERMISSION_DENIED));
         } finally {
             NODES.get(0).access().update(POLICY);
+        }
+    }
+
+    @Test
+    void raftEntriesOfAllSizesMoveToFramesAndStopWhenTheLeaderLosesItsRole() {
+        CommandRun.run("leader transfer raft n1 --server " + ADDRESSES.get(0) + credentials.certificateOptions("n1"));
+        try (QuorateClient client =
+                QuorateClient.create(ClientConfig.of(ADDRESSES.get(0)).withTls(credentials.certificate("writer")))) {
+            BiFunction<Integer, Duration, Committed> put =
+                    (length, timeout) -> (Committed) client.shard(new ShardId("raft"))
+                            .append(
+                                    KvCommand.put(Bytes.utf8("key"), Bytes.wrap(new byte[length]))
+                                            .encode(),
+                                    WriteConcern.ALL,
+                                    timeout)
+                            .join();
+            await().pollInterval(Duration.ofMillis(5)).atMost(TIMEOUT).untilAsserted(() -> {
+                FRAMED.clear();
+                assertThat(put.apply(1, TIMEOUT).missing()).isEmpty();
+                assertThat(FRAMED).anyMatch(stream -> stream.startsWith("n2 ratis."));
+            });
+            for (int length = 1; length <= 1 << 17; length *= 2) {
+                assertThat(put.apply(length, TIMEOUT).missing()).isEmpty();
+            }
+
+            NODES.get(1)
+                    .access()
+                    .update(AccessPolicy.builder()
+                            .certificate("n2", AccessRole.NODE)
+                            .certificate("n3", AccessRole.NODE)
+                            .build());
+            assertThat(put.apply(1, Duration.ofSeconds(2)).missing())
+                    .anyMatch(peer -> peer.toString().startsWith("n2"));
+            NODES.get(1).access().update(POLICY);
+            assertThat(put.apply(1, TIMEOUT).missing()).isEmpty();
+        } finally {
+            NODES.get(1).access().update(POLICY);
         }
     }
 

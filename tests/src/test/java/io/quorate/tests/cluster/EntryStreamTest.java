@@ -2,6 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -13,8 +14,10 @@ import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -51,6 +54,8 @@ class EntryStreamTest {
     private final AtomicReference<Fault> nextFault = new AtomicReference<>(Fault.NONE);
     private final Set<Object> openCalls = ConcurrentHashMap.newKeySet();
     private final Set<Long> toldCommits = ConcurrentHashMap.newKeySet();
+    private final Set<Object> stalledCalls = ConcurrentHashMap.newKeySet();
+    private final Set<Object> framedCalls = ConcurrentHashMap.newKeySet();
     private volatile boolean onFrames;
     private InProcessCluster cluster;
     private ShardDescriptor shard;
@@ -66,7 +71,10 @@ class EntryStreamTest {
                         onFrames = Thread.currentThread().getName().contains("frame");
                         openCalls.add(call);
                         toldCommits.add(append.getLeaderCommit());
-                        if (strikes(Fault.DROP_REQUEST)) {
+                        if (onFrames) {
+                            framedCalls.add(call);
+                        }
+                        if (stalledCalls.contains(call) || strikes(Fault.DROP_REQUEST)) {
                             call.request(1); // The service would have asked for the next one.
                             return;
                         }
@@ -108,7 +116,7 @@ class EntryStreamTest {
         return nextFault.compareAndSet(fault, Fault.NONE);
     }
 
-    private void start(Duration electionTimeout, Duration sendDelay) {
+    private void start(int voters, Duration electionTimeout, Duration sendDelay) {
         cluster = new InProcessCluster(
                 directory,
                 List.of(Ledger::new),
@@ -116,7 +124,7 @@ class EntryStreamTest {
                         .withElectionTimeout(electionTimeout, electionTimeout.multipliedBy(2))
                         .withSendDelay(sendDelay)));
         List.of("n1", "n2").forEach(node -> cluster.intercept(node, new FollowerPort()));
-        shard = cluster.found(2, "s1", Ledger.NAME);
+        shard = cluster.found(voters, "s1", Ledger.NAME);
         cluster.host("n1").leadFirst(shard.groupId());
         appendUntilOnFrames();
     }
@@ -141,7 +149,7 @@ class EntryStreamTest {
 
     @Test
     void anEntryIsCommittedAfterEachKindOfLossButNotDuringAPartition() {
-        start(Duration.ofSeconds(1), Duration.ofMillis(10));
+        start(2, Duration.ofSeconds(1), Duration.ofMillis(10));
         for (Fault fault : Fault.values()) {
             nextFault.set(fault);
             assertThat(append(TIMEOUT)).as(fault.name()).isInstanceOf(Committed.class);
@@ -158,7 +166,7 @@ class EntryStreamTest {
 
     @Test
     void aFollowerLearnsOfCommitsWhenAReadWaitsAndItsCallEndsWithTheLeadership() {
-        start(Duration.ofHours(1), Duration.ofMinutes(15));
+        start(2, Duration.ofHours(1), Duration.ofMinutes(15));
         toldCommits.clear();
         append(TIMEOUT);
         append(TIMEOUT);
@@ -178,5 +186,41 @@ class EntryStreamTest {
                 .join();
         Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> assertThat(openCalls)
                 .doesNotContainAnyElementsOf(calls));
+    }
+
+    /** The third voter keeps the writes going, so some request to the stalled follower is always pending. */
+    @Test
+    void aStalledCallIsReplacedWhileWritesAndHeartbeatsContinue() {
+        start(3, Duration.ofSeconds(4), Duration.ofMillis(10));
+        stalledCalls.addAll(openCalls);
+        Lsn missed = ((Committed) append(TIMEOUT)).lsn();
+        CompletableFuture<Lsn> read =
+                cluster.shard("n2", shard).readBarrier(new ReadConsistency.Session(missed), Duration.ofMinutes(1));
+        Awaitility.await("the follower catches up")
+                .pollInterval(Duration.ofMillis(400))
+                .atMost(Duration.ofSeconds(50))
+                .until(() -> append(TIMEOUT) instanceof Committed && read.isDone());
+        assertThat(read).isCompleted();
+        assertThat(openCalls).isNotEqualTo(stalledCalls);
+    }
+
+    @Test
+    void streamsBeyondTheLimitOfThreadsStayOnGrpc() {
+        start(2, Duration.ofHours(1), Duration.ZERO);
+        List<ShardDescriptor> shards = new ArrayList<>();
+        for (int i = 0; i < 68; i++) {
+            shards.add(cluster.bootstrap(2, "more" + i, Ledger.NAME));
+            cluster.host("n" + (1 + i % 2)).leadFirst(shards.get(i).groupId());
+        }
+        List<HostedShard> leaders = shards.stream().map(cluster::leader).toList();
+        LogRecord entry = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
+        for (int round = 0; round < 20; round++) {
+            framedCalls.clear();
+            assertThat(leaders.stream()
+                            .map(leader -> leader.append(entry, WriteConcern.MAJORITY, TIMEOUT))
+                            .toList())
+                    .allSatisfy(outcome -> assertThat(outcome.join()).isInstanceOf(Committed.class));
+        }
+        assertThat(framedCalls).hasSizeBetween(1, 64);
     }
 }

@@ -39,9 +39,6 @@ import org.slf4j.LoggerFactory;
 final class EntryStream {
     private static final Logger log = LoggerFactory.getLogger(EntryStream.class);
 
-    /** A call without a reply for this long is ended, which frees the socket of an idle shard and replaces a stalled one. */
-    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     /** Replies are requested in bulk, because each request to gRPC wakes its event loop. */
     private static final int REPLIES_PER_GRANT = 256;
 
@@ -63,6 +60,7 @@ final class EntryStream {
     private final GrpcServerMetrics metrics;
     private final int maxPending;
     private final long timeoutNanos;
+    private final ReplyDeadline deadline = new ReplyDeadline();
 
     /** Unanswered requests by call id. Changed only under the monitor. */
     private final Map<Long, Request> pending = new ConcurrentHashMap<>();
@@ -119,7 +117,7 @@ final class EntryStream {
         pending.put(request.getServerRequest().getCallId(), new Request(first, System.nanoTime(), latency));
         follower.updateNextIndex(first + request.getEntriesCount());
         follower.updateLastRpcSendTime(false);
-        current.get().sent++;
+        deadline.sent(System.nanoTime());
         current.get().call.sendMessage(request);
     }
 
@@ -129,6 +127,7 @@ final class EntryStream {
             opened.call.start(opened, new Metadata());
             opened.call.request(2 * REPLIES_PER_GRANT);
             current = Optional.of(opened);
+            deadline.opened();
             return true;
         } catch (IOException e) {
             log.debug("{}: the connection is being closed", follower.getName(), e);
@@ -150,11 +149,12 @@ final class EntryStream {
                         "{}: no reply in time to the entries from {}", follower.getName(), request.firstIndex());
             }
         }
-        if (!hasPending() && current.isPresent() && nowNanos - current.get().repliedNanos > SILENCE_NANOS) {
-            if (current.get().sent > current.get().replies) {
-                current.get().call.cancel("the follower does not reply", null);
-                current = Optional.empty();
-            }
+        if (current.isPresent() && deadline.expire(nowNanos)) {
+            Call stalled = current.get();
+            current = Optional.empty();
+            pending.clear();
+            stalled.call.cancel("the follower does not reply", null);
+        } else if (deadline.isIdle(nowNanos)) { // This frees the socket of an idle shard.
             endCall();
         }
     }
@@ -181,8 +181,6 @@ final class EntryStream {
         private final ManagedChannel channel;
         private final ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> call;
         private volatile boolean accepted;
-        private long repliedNanos = System.nanoTime();
-        private long sent;
         private long replies;
 
         Call(ManagedChannel channel) {
@@ -232,7 +230,7 @@ final class EntryStream {
             if (replies % REPLIES_PER_GRANT == 0) {
                 call.request(REPLIES_PER_GRANT);
             }
-            repliedNanos = System.nanoTime();
+            deadline.replied(System.nanoTime(), request != null);
             accepted = reply.getResult() == AppendResult.SUCCESS;
             follower.updateLastRpcResponseTime();
             follower.getErrorState().updateErrorCount(!accepted);
