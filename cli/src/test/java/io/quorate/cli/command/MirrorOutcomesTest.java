@@ -161,7 +161,7 @@ class MirrorOutcomesTest {
     }
 
     @Test
-    void aMirrorWarnsOfAnEntryWhoseOutcomeIsNotRecorded() {
+    void aMirrorWarnsOfAnEntryWhoseOutcomeIsNotRecorded() throws IOException {
         Lsn released = cas("unknown/k", "x", null);
         List<String> warnings = new ArrayList<>();
         try (ClusterAdmin admin = ClusterAdmin.of(nodes.address(1));
@@ -171,13 +171,18 @@ class MirrorOutcomesTest {
                         SOURCE,
                         SlotCommand.of(SlotCommand.Operation.DROP, status.slot().name()));
             }
+            LogSlice slice = admin.tail(SOURCE, released, Duration.ZERO);
+            // A replica remembers the outcomes of what it has applied since it was opened.
+            source().checkpoint(TwoClusters.PATIENCE).join();
+            nodes.stopAll();
+            nodes.start(1);
+            run("kv put source restarted yes" + at);
             KvMirror mirror = new KvMirror(
                     new KvSource(admin, admin.find(SOURCE), KvClient.of(client.shard(SOURCE))),
                     KvClient.of(client.shard(new ShardId("target"))),
                     "unknown",
                     new KvFilter(KvCommand.Write.class, Bytes.utf8("unknown/")),
                     warnings::add);
-            LogSlice slice = admin.tail(SOURCE, released, Duration.ZERO);
 
             mirror.take(slice.entries(), released);
         }
