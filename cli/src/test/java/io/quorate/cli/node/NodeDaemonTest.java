@@ -298,7 +298,9 @@ class NodeDaemonTest {
                 assertThat(name.endsWith("_total")).as(name).isEqualTo(words[3].equals("counter"));
                 assertThat(name).doesNotContainPattern("_(millis|ms|nanos|time|latency|megabytes|rate|count|sum)$");
                 if (words[3].matches("summary|histogram")) {
-                    assertThat(metrics).contains("\n" + name + "_count{", "\n" + name + "_sum{");
+                    assertThat(metrics)
+                            .containsPattern("\n" + name + "_count[{ ]")
+                            .containsPattern("\n" + name + "_sum[{ ]");
                 }
             }
         }
