@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 
 /** What the operator does about each complaint of {@code status}: the step that the message or the manual names. */
 final class Remedies {
+    private static final String SET_ASIDE = "run 'quorate salvage list'";
     private static final Duration AT_ONCE = Duration.ZERO;
     /** The cluster first gets time to solve the problem by itself. */
     private static final Duration IF_IT_LASTS = Duration.ofSeconds(12);
@@ -21,7 +22,7 @@ final class Remedies {
     private final World world;
     private final Map<String, Long> firstSeenNanos = new HashMap<>();
     private final List<Remedy> remedies = List.of(
-            new Remedy("run 'quorate salvage list'", AT_ONCE, (site, found) -> salvageAll(site)),
+            new Remedy(SET_ASIDE, AT_ONCE, (site, found) -> salvageAll(site)),
             new Remedy("it is damaged", Waiting.GRACE.multipliedBy(2), (site, found) -> giveUpDamagedNodes(site)),
             new Remedy("it is damaged|its repair has not|'quorate repair'", Duration.ofSeconds(1), this::repair),
             new Remedy("a recovery has not finished", IF_IT_LASTS, (site, found) -> repeatRecovery(site)),
@@ -67,7 +68,9 @@ final class Remedies {
                     <= 0) {
                 firstSeenNanos.remove(key);
                 remedy.steps().accept(site, found);
-                return;
+                if (site.serves(Site.META) || !remedy.complaint().equals(SET_ASIDE)) {
+                    return;
+                }
             }
         }
     }
@@ -101,7 +104,8 @@ final class Remedies {
                             site, "salvage read %s --save %s --data-directory %s", id, file, machine.directory));
         }
         world.ledger.noteSaved(file);
-        if (offline || Files.exists(file)) {
+        // A discard needs the metadata, so the operator returns to it after the recovery.
+        if ((offline || Files.exists(file)) && site.serves(Site.META)) {
             world.run(site, "salvage discard %s --yes", id);
         }
     }

@@ -58,9 +58,9 @@ final class Runbook {
         if (blank.isEmpty()) {
             return;
         }
-        if (site.shards().allMatch(site::hasQuorum)) {
+        if (site.servesAll()) {
             blank.forEach(machine -> ClusterActions.replace(world, machine, machine));
-        } else {
+        } else if (!site.shards().allMatch(site::hasQuorum)) {
             ClusterActions.recover(world, blank);
         }
         world.settle();
