@@ -83,7 +83,7 @@
     <includedTags/>
     <!-- Short tests do not get back what the optimising compiler takes of the processors; the long suites have it. -->
     <test.compiler.level>1</test.compiler.level>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=160m -XX:TieredStopAtLevel=${test.compiler.level}</test.jvm.args>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=160m -XX:TieredStopAtLevel=${test.compiler.level}</test.jvm.args>
     <!-- JVMs that run a module's tests side by side. -->
     <test.jvms>1</test.jvms>
   </properties>

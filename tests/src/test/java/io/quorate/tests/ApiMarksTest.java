@@ -8,8 +8,7 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.ArchTest;
 import io.quorate.tests.ApiMarks.Mark;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,14 +18,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 
 /** Every package says whether it is stable, and what is stable can be used without what is not. */
 class ApiMarksTest {
+    // ArchitectureTest runs the @ArchTest methods, because importing all classes is slow.
+
     private static final ApiMarks MARKS = ApiMarks.read(Path.of(".."));
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.quorate");
 
     /** What stable types show although it is not stable, by the beginning of the finding, and why they may. */
     private static final Map<String, String> REASONS = Map.ofEntries(
@@ -94,27 +91,27 @@ class ApiMarksTest {
                     "io.quorate.statemachine.node.QuorateNode shows io.quorate.statemachine.service.ShipService",
                     "for the HTTP server of the same process"));
 
-    @Test
-    void everyPackageSaysWhetherItIsStable() {
+    @ArchTest
+    static void everyPackageSaysWhetherItIsStable(JavaClasses classes) {
         assertThat(MARKS.unmarked()).isEmpty();
-        assertThat(CLASSES.stream().filter(ApiMarksTest::isTopLevel).filter(type -> mark(type)
+        assertThat(classes.stream().filter(ApiMarksTest::isTopLevel).filter(type -> mark(type)
                         .isEmpty()))
                 .as("types of no marked package")
                 .isEmpty();
     }
 
-    @Test
-    void everyTypeThatAMarkNamesIsAPublicOne() {
+    @ArchTest
+    static void everyTypeThatAMarkNamesIsAPublicOne(JavaClasses classes) {
         assertThat(MARKS.named()).allSatisfy(name -> {
-            assertThat(CLASSES.contain(name)).as(name).isTrue();
-            assertThat(CLASSES.get(name).getModifiers()).as(name).contains(JavaModifier.PUBLIC);
+            assertThat(classes.contain(name)).as(name).isTrue();
+            assertThat(classes.get(name).getModifiers()).as(name).contains(JavaModifier.PUBLIC);
         });
     }
 
-    @Test
-    void whatIsStableShowsNothingThatIsNot() {
+    @ArchTest
+    static void whatIsStableShowsNothingThatIsNot(JavaClasses classes) {
         Set<String> shown = new TreeSet<>();
-        CLASSES.stream().filter(type -> isVisible(type) && isStable(type)).forEach(type -> exposed(type)
+        classes.stream().filter(type -> isVisible(type) && isStable(type)).forEach(type -> exposed(type)
                 .filter(other -> !mayBeShown(other))
                 .forEach(other -> shown.add(type.getName() + " shows " + other.getName())));
         assertThat(REASONS.keySet())

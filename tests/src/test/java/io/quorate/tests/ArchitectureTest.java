@@ -16,6 +16,7 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.QueryResult;
@@ -79,6 +80,12 @@ class ArchitectureTest {
                 return member.matches("setAccessible|trySetAccessible|privateLookupIn")
                         || member.equals("getName") && access.getTargetOwner().isAssignableTo(Thread.class);
             });
+
+    @ArchTest
+    static final ArchTests apiMarks = ArchTests.in(ApiMarksTest.class);
+
+    @ArchTest
+    static final ArchTests sealedTypes = ArchTests.in(SealedTypesTest.class);
 
     @ArchTest
     static final ArchRule modulesDependInOneDirection = layeredArchitecture()

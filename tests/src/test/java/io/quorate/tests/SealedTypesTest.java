@@ -7,7 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.junit.ArchTest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
  * are. Java 17 has no switch over types, so that the compiler does not see to it.
  */
 class SealedTypesTest {
+    // ArchitectureTest runs the @ArchTest methods, because importing all classes is slow.
+
     /** Branches that are there today; fewer mean that this test sees them no more. */
     private static final int BRANCHES = 36;
 
@@ -36,10 +38,6 @@ class SealedTypesTest {
             "io.quorate.cli.command.support.Outcomes.committed", Set.of("LeaderDurable"),
             // why a frame is no entry: the end of the file and an entry are dealt with before
             "io.quorate.statemachine.raft.scan.TailJudge.explain", Set.of("End", "Entry"));
-
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.quorate");
 
     private record Branch(JavaCodeUnit method, Class<?> sealed, Set<Class<?>> handled) {
         String name() {
@@ -59,9 +57,9 @@ class SealedTypesTest {
                 .flatMap(kind -> kind.isSealed() ? kinds(kind) : Stream.of(kind));
     }
 
-    @Test
-    void everyBranchOverASealedTypeHandlesAllOfItsKinds() {
-        List<Branch> branches = branches(CLASSES);
+    @ArchTest
+    static void everyBranchOverASealedTypeHandlesAllOfItsKinds(JavaClasses classes) {
+        List<Branch> branches = branches(classes);
         assertThat(branches).hasSizeGreaterThanOrEqualTo(BRANCHES);
         assertThat(branches).allSatisfy(branch -> assertThat(branch.forgotten())
                 .as(branch.name() + " over " + branch.sealed().getSimpleName())

@@ -96,6 +96,7 @@ class SlotTest {
         }
     }
 
+    @Tag("integration")
     @Test
     void whatASlotNeedsIsOnEveryMemberWhateverBecomesOfThem() {
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), SlotTest::forgetful)) {
@@ -170,7 +171,6 @@ class SlotTest {
                 .until(() -> Replicas.firstLoggedIndex(cluster, leader, shard) > index);
     }
 
-    @Tag("integration")
     @Test
     void aSlotThatHoldsBackTooMuchIsInvalidated() {
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), SlotTest::forgetful)) {
