@@ -88,6 +88,7 @@ class CommandAnswersTest {
                 "init",
                 "status",
                 "verify orders",
+                "repair",
                 "salvage list",
                 "salvage read orders-n2-5f3a9c01 --save " + directory.resolve("salvaged"),
                 "salvage discard orders-n2-5f3a9c01 --yes",
@@ -97,6 +98,7 @@ class CommandAnswersTest {
                 "nodes zone n2 rack-a",
                 "nodes chunks n2 normal",
                 "nodes drain n77",
+                "nodes rebalance --dry-run",
                 "nodes replace n77 " + nodes.address(2),
                 "nodes remove n77 --yes",
                 "shards list",
@@ -136,6 +138,7 @@ class CommandAnswersTest {
                 "kv get orders k",
                 "kv cas orders k --expect v --set w",
                 "kv scan orders",
+                "kv watch orders --after 0 --limit 1",
                 "kv delete orders k",
                 "log append events --input " + input,
                 "log tail events",
@@ -203,6 +206,8 @@ class CommandAnswersTest {
                         "--save",
                         directory.resolve("token").toString(),
                         "--json"),
+                List.of("certs", "issue", directory.resolve("tls").toString(), "web", "--json"),
+                List.of("certs", "renew", directory.resolve("tls").toString(), "web", "--json"),
                 List.of("topology", "validate", topology.toString(), "--json"),
                 List.of("node", "--config", config.toString(), "--check", "--json"))) {
             CommandRun run = CommandRun.of(local.toArray(String[]::new));
