@@ -3,6 +3,7 @@ package io.quorate.statemachine.concurrent;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,7 +26,7 @@ public final class PeriodicWork {
      * @param delay between the end of a run and the next, and before the first
      */
     public static void start(ScheduledExecutorService executor, String name, Runnable work, long delay, TimeUnit unit) {
-        executor.scheduleWithFixedDelay(() -> run(name, work), delay, delay, unit);
+        executor.scheduleWithFixedDelay(() -> run(executor, name, work), delay, delay, unit);
     }
 
     /**
@@ -38,16 +39,20 @@ public final class PeriodicWork {
         AtomicReference<Future<?>> last = new AtomicReference<>(CompletableFuture.completedFuture(null));
         Runnable begin = () -> {
             if (last.get().isDone()) {
-                last.set(CompletableFuture.runAsync(() -> run(name, work), workers));
+                last.set(CompletableFuture.runAsync(() -> run(timer, name, work), workers));
             }
         };
-        return timer.scheduleWithFixedDelay(() -> run(name, begin), periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+        return timer.scheduleWithFixedDelay(
+                () -> run(timer, name, begin), periodMillis, periodMillis, TimeUnit.MILLISECONDS);
     }
 
-    private static void run(String name, Runnable work) {
+    private static void run(ScheduledExecutorService timer, String name, Runnable work) {
         try {
             work.run();
         } catch (RuntimeException | Error e) {
+            if (e instanceof RejectedExecutionException && timer.isShutdown()) {
+                return; // The owner stopped its workers during this last run.
+            }
             log.error("{} failed; it is tried again", name, e);
         }
     }
