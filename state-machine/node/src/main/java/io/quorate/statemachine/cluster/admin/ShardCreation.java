@@ -29,6 +29,9 @@ public final class ShardCreation {
     /** A majority has a leader before all members have opened the shard: so long the others are waited for. */
     private static final Duration STRAGGLERS = Duration.ofSeconds(5);
 
+    /** The further wait for members whose nodes are up. */
+    private static final Duration SLOW_MEMBERS = Duration.ofSeconds(15);
+
     private final ClusterCalls calls;
     private final VersionRaise versions;
     private final Consumer<String> progress;
@@ -55,10 +58,10 @@ public final class ShardCreation {
                 calls.afterProgress(deadline), "leader of shard " + shard, () -> calls.locateLeader(founded));
         boolean unused = leader.appliedLsn() == 0;
         if (arguments.initial()) {
-            beginAtNewestVersion(shard, true);
+            beginAtNewestVersion(founded, true, deadline);
         } else if (!arguments.standby()
                 && (!exists || unused)) { // what serves already is raised by who says so: there is no way back
-            beginAtNewestVersion(shard, false);
+            beginAtNewestVersion(founded, false, deadline);
         }
         return created;
     }
@@ -124,12 +127,21 @@ public final class ShardCreation {
     }
 
     /** The log begins with the oldest version that its members may have; where all answer, it goes on with the newest. */
-    private void beginAtNewestVersion(ShardId shard, boolean needsAll) {
+    private void beginAtNewestVersion(ShardDescriptor founded, boolean needsAll, long deadline) {
+        ShardId shard = founded.shard();
         Versions survey = versions.survey(shard);
         if (!isWhole(survey)) {
             progress.accept("shard " + shard + " waits for members that have not opened it yet");
             survey = Attempts.settled(
                     System.nanoTime() + STRAGGLERS.toNanos(),
+                    "members of shard " + shard,
+                    () -> versions.survey(shard),
+                    ShardCreation::isWhole);
+        }
+        if (!isWhole(survey) && founded.peers().stream().allMatch(this::isUp)) {
+            progress.accept("shard " + shard + " waits longer, because all of its nodes are up");
+            survey = Attempts.settled(
+                    Math.min(calls.afterProgress(deadline), System.nanoTime() + SLOW_MEMBERS.toNanos()),
                     "members of shard " + shard,
                     () -> versions.survey(shard),
                     ShardCreation::isWhole);
@@ -144,6 +156,15 @@ public final class ShardCreation {
             progress.accept(
                     "shard " + shard + " begins with an older version, since not all of its members answer yet; "
                             + "raise it with 'quorate shards upgrade'");
+        }
+    }
+
+    private boolean isUp(Peer member) {
+        try {
+            calls.call(member, NodeOps.HELLO, EMPTY, ClusterCalls.STEP);
+            return true;
+        } catch (AdminException silent) {
+            return false;
         }
     }
 
