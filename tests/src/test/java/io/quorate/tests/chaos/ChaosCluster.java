@@ -190,6 +190,11 @@ final class ChaosCluster implements AutoCloseable {
                 .next();
     }
 
+    boolean hasEqualReplicas(ShardId shard) {
+        Map<String, String> digests = digests(shard);
+        return digests.size() == voters && sameAtAll(digests);
+    }
+
     /** Whether a linearizable read of the shard is answered within some seconds. */
     boolean serves(ShardId shard) {
         try {

@@ -3,6 +3,7 @@ package io.quorate.tests.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.RaftOnly;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.Role;
@@ -140,7 +141,7 @@ class ClusterPowerLossTest {
                 .isTrue();
     }
 
-    /** True if the comparison found entries that were lost; false if a node refused to start, by name. */
+    /** True if the comparison found entries that were lost; false if a node noticed the loss by itself. */
     private boolean losesEntries(String fileSystem, String name, Path library, Report report) throws Exception {
         Path images = Files.createDirectories(work.resolve(name));
         try (PoweredCluster powered =
@@ -167,7 +168,14 @@ class ClusterPowerLossTest {
                 assertThat(powered.refused().get()).as("names what is damaged").contains("-data/");
                 return false;
             }
-            powered.cluster().awaitEqualReplicas(ChaosCluster.LOG);
+            Awaitility.await("replicas are equal, or one is set aside")
+                    .atMost(PATIENCE)
+                    .ignoreException(AdminException.class)
+                    .until(() -> hasSetAside(powered) || powered.cluster().hasEqualReplicas(ChaosCluster.LOG));
+            if (hasSetAside(powered)) {
+                report.add(fileSystem + " without fsync, " + name + ": a replica was set aside");
+                return false;
+            }
             LogAudit.Findings findings = LogAudit.compare(
                     LogAudit.read(
                             powered.cluster(), powered.cluster().addresses().get(0)),
@@ -179,10 +187,17 @@ class ClusterPowerLossTest {
         }
     }
 
+    /** A node may find its log damaged, or may have kept committed entries that the majority lost. */
+    private static boolean hasSetAside(PoweredCluster powered) {
+        return powered.hasLogged("is damaged, and is not served") || powered.hasLogged("its log has forked");
+    }
+
     private static void awaitServing(PoweredCluster powered) {
         Awaitility.await("nodes serve or refuse")
                 .atMost(PATIENCE)
-                .until(() -> powered.refused().isPresent() || powered.cluster().serves(ChaosCluster.LOG));
+                .until(() -> powered.refused().isPresent()
+                        || hasSetAside(powered)
+                        || powered.cluster().serves(ChaosCluster.LOG));
     }
 
     /** Notes what counts; returns what was acknowledged too late to count. */
