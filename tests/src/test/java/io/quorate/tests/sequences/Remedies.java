@@ -162,7 +162,9 @@ final class Remedies {
 
     /** Only a node that has lost data may be given up. It starts again afterwards, so that it can report what it has. */
     private void giveUpDamagedNodes(Site site) {
-        List<Machine> lost = site.listed().filter(machine -> machine.damaged).toList();
+        List<Machine> lost = site.listed()
+                .filter(machine -> machine.damaged || machine.isBlank())
+                .toList();
         if (!lost.isEmpty()) {
             ClusterActions.recover(world, lost);
             lost.forEach(world::start);
