@@ -23,7 +23,10 @@ import java.util.stream.Stream;
 class ApiMarksTest {
     // ArchitectureTest runs the @ArchTest methods, because importing all classes is slow.
 
-    private static final ApiMarks MARKS = ApiMarks.read(Path.of(".."));
+    /** The marks are read on first use, because Maven discovers the tests in another working directory. */
+    private static final class Sources {
+        static final ApiMarks MARKS = ApiMarks.read(Path.of(".."));
+    }
 
     /** What stable types show although it is not stable, by the beginning of the finding, and why they may. */
     private static final Map<String, String> REASONS = Map.ofEntries(
@@ -93,7 +96,7 @@ class ApiMarksTest {
 
     @ArchTest
     static void everyPackageSaysWhetherItIsStable(JavaClasses classes) {
-        assertThat(MARKS.unmarked()).isEmpty();
+        assertThat(Sources.MARKS.unmarked()).isEmpty();
         assertThat(classes.stream().filter(ApiMarksTest::isTopLevel).filter(type -> mark(type)
                         .isEmpty()))
                 .as("types of no marked package")
@@ -102,7 +105,7 @@ class ApiMarksTest {
 
     @ArchTest
     static void everyTypeThatAMarkNamesIsAPublicOne(JavaClasses classes) {
-        assertThat(MARKS.named()).allSatisfy(name -> {
+        assertThat(Sources.MARKS.named()).allSatisfy(name -> {
             assertThat(classes.contain(name)).as(name).isTrue();
             assertThat(classes.get(name).getModifiers()).as(name).contains(JavaModifier.PUBLIC);
         });
@@ -135,7 +138,7 @@ class ApiMarksTest {
         while (top.getEnclosingClass().isPresent()) {
             top = top.getEnclosingClass().get();
         }
-        return MARKS.of(top.getPackageName(), top.getSimpleName());
+        return Sources.MARKS.of(top.getPackageName(), top.getSimpleName());
     }
 
     private static boolean isStable(JavaClass type) {
