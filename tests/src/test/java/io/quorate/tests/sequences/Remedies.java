@@ -181,6 +181,8 @@ final class Remedies {
             world.run(site, "standby detach %s --yes", shard);
             StandbyActions.removeSecondary(world, shard);
             StandbyActions.createStandby(world, shard);
+        } else if (site != shard.primary && shard.needsRejoin) {
+            StandbyActions.nameSuccessor(world, shard);
         }
     }
 

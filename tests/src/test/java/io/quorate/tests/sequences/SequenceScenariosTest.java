@@ -50,6 +50,13 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void aPrimaryRejoinsASuccessorWhoseNodesWereAllReplaced() {
+        check(
+                "replaced-standby",
+                "init 1 1; create s raft a1; standby s; arbiter s; switchover s; stop b1; replace a1 a2; promote s; start b1");
+    }
+
+    @Test
     void aRemovedGossipReplicaTakesNoWritesForItsSuccessor() {
         check(
                 "removed-replica",

@@ -221,6 +221,15 @@ final class StandbyActions {
         }
     }
 
+    /** Tells a former primary where its successor is, after all the nodes that it knew there were replaced. */
+    static void nameSuccessor(World world, Shard shard) {
+        world.run(
+                world.secondary(shard),
+                "standby attach %s %s --name successor",
+                shard,
+                shard.primary.working().map(Machine::address).collect(Collectors.joining(",")));
+    }
+
     static void setArbiter(World world, Shard shard) {
         if (!world.arbiter.exists()) {
             world.bootstrap(world.arbiter, 1, 1);

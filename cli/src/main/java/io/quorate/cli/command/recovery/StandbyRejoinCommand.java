@@ -83,7 +83,10 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
             throw new CommandFailure(
                     ExitCode.REFUSED,
                     "no standby took the place of shard " + shard() + " as far as it knows; it is "
-                            + (leader.isStandby() ? "a standby: attach it to its primary" : "a primary"));
+                            + (leader.isStandby()
+                                    ? "a standby: attach it to its primary"
+                                    : "a primary. If its standby was promoted after moving to other nodes, first run 'quorate standby attach "
+                                            + shard() + " ADDRESS --name successor' here"));
         }
         LogFork found = withAdmin(admin -> admin.findFork(shard()));
         long fork = found.common().value();
