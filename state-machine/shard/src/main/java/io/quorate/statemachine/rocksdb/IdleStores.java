@@ -5,9 +5,11 @@ import io.quorate.statemachine.store.StateStoreException;
 import java.util.Iterator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Closes the RocksDB stores of a node that are not in use. Each opens again at its next use. Thread-safe. */
 public final class IdleStores {
@@ -17,10 +19,14 @@ public final class IdleStores {
     /** Above this, a thread that opens a store also closes one, so that closing keeps pace with a start or a sweep over all shards. */
     private static final int MANY = 128;
 
-    /** Above this, a store gets no extra time for having been needed again. */
+    /** Above this, a store gets no extra time for a backlog, or for having been needed again. */
     private static final int TOO_MANY = 1024;
 
+    /** Opening mostly takes CPU time. Many at once would starve the heartbeats, and the shards would lose their leaders. */
+    static final int OPENED_AT_ONCE = Math.max(2, Runtime.getRuntime().availableProcessors());
+
     private final Set<ReopeningStore> open = ConcurrentHashMap.newKeySet();
+    private final Semaphore openings = new Semaphore(OPENED_AT_ONCE, true);
     private final LongSupplier nanoTime;
     private final BooleanSupplier diskFull;
     private final int keptOpen;
@@ -40,14 +46,16 @@ public final class IdleStores {
      * Takes over a store. Other kinds than RocksDB are returned as they are.
      *
      * @param quiet tells whether the shard has no requests, so that a use is only a checkpoint or a comparison
+     * @param backlog tells whether entries wait to be applied, so that the store will be needed; it must not block
      * @param failed is told if the store does not open again, after which every use of it fails; on a full disk, only writes do
      */
-    public StateStore manage(StateStore store, BooleanSupplier quiet, Consumer<StateStoreException> failed) {
+    public StateStore manage(
+            StateStore store, BooleanSupplier quiet, BooleanSupplier backlog, Consumer<StateStoreException> failed) {
         if (!(store instanceof RocksDbStateStore rocks)) {
             return store;
         }
         makeRoom();
-        ReopeningStore managed = new ReopeningStore(rocks, this, quiet, failed);
+        ReopeningStore managed = new ReopeningStore(rocks, this, quiet, backlog, failed);
         opened(managed);
         return managed;
     }
@@ -55,6 +63,16 @@ public final class IdleStores {
     /** Closes the stores that have been unused for long enough. Call it about once a second, on a thread that may block. */
     public void closeUnused() {
         close(Integer.MAX_VALUE);
+    }
+
+    /** Opens a database as soon as few enough others are being opened. */
+    RocksDbStateStore inTurn(Supplier<RocksDbStateStore> opening) {
+        openings.acquireUninterruptibly();
+        try {
+            return opening.get();
+        } finally {
+            openings.release();
+        }
     }
 
     void makeRoom() {

@@ -28,6 +28,7 @@ final class ReopeningStore implements StateStore {
 
     private final IdleStores all;
     private final BooleanSupplier quiet;
+    private final BooleanSupplier backlog;
     private final Consumer<StateStoreException> failed;
     private final Function<Position, RocksDbStateStore> reopen;
     private final AtomicBoolean suspending = new AtomicBoolean();
@@ -48,9 +49,14 @@ final class ReopeningStore implements StateStore {
     private long uses;
 
     ReopeningStore(
-            RocksDbStateStore first, IdleStores all, BooleanSupplier quiet, Consumer<StateStoreException> failed) {
+            RocksDbStateStore first,
+            IdleStores all,
+            BooleanSupplier quiet,
+            BooleanSupplier backlog,
+            Consumer<StateStoreException> failed) {
         this.all = all;
         this.quiet = quiet;
+        this.backlog = backlog;
         this.failed = failed;
         this.reopen = first.reopener();
         this.position = first.position();
@@ -83,7 +89,7 @@ final class ReopeningStore implements StateStore {
     private synchronized RocksDbStateStore resume() {
         if (database.isEmpty() && ended.isEmpty()) {
             try {
-                database = Optional.of(reopen.apply(position));
+                database = Optional.of(all.inTurn(() -> reopen.apply(position)));
                 timeoutNanos = !quiet.getAsBoolean() && all.now() - unusedSinceNanos < MAX_TIMEOUT_NANOS
                         ? Math.min(MAX_TIMEOUT_NANOS, TIMEOUT_GROWTH * timeoutNanos)
                         : MIN_TIMEOUT_NANOS;
@@ -105,7 +111,8 @@ final class ReopeningStore implements StateStore {
             unusedSinceNanos = nowNanos;
             used = false;
         }
-        return nowNanos - unusedSinceNanos >= (crowded ? MIN_TIMEOUT_NANOS : timeoutNanos);
+        long allowedNanos = backlog.getAsBoolean() ? MAX_TIMEOUT_NANOS : timeoutNanos;
+        return nowNanos - unusedSinceNanos >= (crowded ? MIN_TIMEOUT_NANOS : allowedNanos);
     }
 
     /** Closes the database unless it is in use. No user waits for the flush. */

@@ -143,7 +143,10 @@ class DiskFullTest {
         ReplicaHealth health = new ReplicaHealth();
         Map<Bytes, Bytes> rows = Map.of(States.key(0), States.noise(0, 10), States.key(1), States.noise(1, 300_000));
         try (StateStore store = idle.manage(
-                factory.open(mount.resolve("live"), Optional.empty()), () -> true, health::storeRanOutOfSpace)) {
+                factory.open(mount.resolve("live"), Optional.empty()),
+                () -> true,
+                () -> false,
+                health::storeRanOutOfSpace)) {
             rows.forEach((key, value) -> States.put(store, store.position().index() + 1, key, value));
             idle.closeUnused();
             idle.closeUnused();

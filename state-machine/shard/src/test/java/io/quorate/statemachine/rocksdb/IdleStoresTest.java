@@ -2,6 +2,7 @@ package io.quorate.statemachine.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.store.Keyspace;
@@ -16,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +34,7 @@ class IdleStoresTest {
     private final RocksDbStateStoreFactory factory = new RocksDbStateStoreFactory(RocksDbMemory.local());
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicBoolean quiet = new AtomicBoolean();
+    private final AtomicBoolean backlog = new AtomicBoolean();
     private final AtomicBoolean full = new AtomicBoolean();
     private final IdleStores idle = new IdleStores(nanos::get, full::get, 0);
     private final List<StateStoreException> failures = new ArrayList<>();
@@ -42,7 +46,8 @@ class IdleStoresTest {
 
     @BeforeEach
     void open() {
-        store = idle.manage(factory.open(root.resolve("live"), Optional.empty()), quiet::get, failures::add);
+        store = idle.manage(
+                factory.open(root.resolve("live"), Optional.empty()), quiet::get, backlog::get, failures::add);
         view = store.view(Keyspace.USER);
         States.put(store, 0, KEY, KEY);
     }
@@ -92,6 +97,39 @@ class IdleStoresTest {
         store.close();
         assertThatThrownBy(() -> view.get(KEY)).hasMessageContaining("is closed");
         assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void itStaysOpenWhileEntriesWaitToBeApplied() {
+        backlog.set(true);
+        assertThat(openAfter(60)).isOne();
+        backlog.set(false);
+        assertThat(openAfter(1)).isZero();
+    }
+
+    @Test
+    void itWaitsForItsTurnToOpenAndAFailedOpeningEndsATurn() {
+        openAfter(600);
+        AtomicInteger opening = new AtomicInteger();
+        CompletableFuture<RocksDbStateStore> slow = new CompletableFuture<>();
+        FutureTask<Optional<Bytes>> read = new FutureTask<>(() -> view.get(KEY));
+        try {
+            for (int i = 0; i < IdleStores.OPENED_AT_ONCE; i++) {
+                new Thread(new FutureTask<>(() -> idle.inTurn(() -> {
+                            opening.incrementAndGet();
+                            return slow.join();
+                        })))
+                        .start();
+            }
+            await().until(() -> opening.get() == IdleStores.OPENED_AT_ONCE);
+            Thread reader = new Thread(read);
+            reader.start();
+            await().until(() -> read.isDone() || reader.getState() == Thread.State.WAITING);
+            assertThat(idle.openCount()).isZero();
+        } finally {
+            slow.completeExceptionally(new IOException("the disk failed"));
+        }
+        assertThat(read).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(Optional.of(KEY));
     }
 
     @Test

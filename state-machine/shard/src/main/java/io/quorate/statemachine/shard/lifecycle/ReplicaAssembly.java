@@ -49,7 +49,8 @@ record ReplicaAssembly(
         ShardReplica shard = new ShardReplica(driver, engine.apply(driver), committed, node);
         driver.listen(shard);
         if (!descriptor.shard().equals(ShardId.METADATA)) { // The metadata must stay readable on a full disk.
-            state.manageStores(store -> idleStores.manage(store, health.activity()::isQuiet, shard::storeFailed));
+            state.manageStores(store ->
+                    idleStores.manage(store, health.activity()::isQuiet, shard::hasBacklog, shard::storeFailed));
         }
         return new ServedReplicas.Served(
                 shard,

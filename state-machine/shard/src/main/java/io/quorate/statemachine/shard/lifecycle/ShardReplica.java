@@ -377,6 +377,10 @@ final class ShardReplica implements HostedShard, GroupEvents {
         }
     }
 
+    boolean hasBacklog() {
+        return standstill.hasBacklog();
+    }
+
     /** Called about once a second, by one thread. */
     void watch(long nowNanos) {
 

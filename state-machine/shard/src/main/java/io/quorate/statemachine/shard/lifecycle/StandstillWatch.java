@@ -20,6 +20,7 @@ final class StandstillWatch {
     private final Runnable logStops;
     private final Runnable logMoves;
     private final ProgressWatch progress;
+    private volatile boolean backlog;
 
     /** @param logMoves called unless the replica is parked, too */
     StandstillWatch(ShardContext shard, Runnable logStops, Runnable logMoves) {
@@ -38,6 +39,7 @@ final class StandstillWatch {
                 extent.durable(),
                 Math.min(extent.committed(), extent.logged()),
                 shard.state().appliedIndex().value());
+        backlog = seen.committed() > seen.applied();
         Optional<ProgressWatch.Finding> now = shard.isClosed() ? Optional.empty() : progress.look(nowNanos, seen);
         Optional<ProgressWatch.Finding> before = health.standsStill(now);
         if (before.map(ProgressWatch.Finding::what).equals(now.map(ProgressWatch.Finding::what))) {
@@ -51,6 +53,11 @@ final class StandstillWatch {
         } else if (isOfLog(before) && !health.isParked()) {
             logMoves.run();
         }
+    }
+
+    /** Returns whether committed entries waited to be applied at the last check. */
+    boolean hasBacklog() {
+        return backlog;
     }
 
     private static boolean isOfLog(Optional<ProgressWatch.Finding> finding) {
