@@ -22,7 +22,7 @@ public final class SnapshotCommand extends CommandGroup {
     @Command(
             name = "take",
             description = {
-                "Takes a snapshot on every member of a shard that can be reached, and prints the LSN of each.",
+                "Writes a checkpoint on every member of a shard that can be reached, and prints the LSN of each.",
                 "",
                 "Earlier segments of the consensus log are deleted, except for the open one and a tail from which a"
                         + " lagging member can catch up: the last 10,000 consensus entries or 64 MiB, whichever is less"

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "archive",
         description = {
-            "Stores a shard's log and periodic snapshots outside the cluster, for point-in-time restore.",
+            "Stores a shard's log and copies of its state outside the cluster, for point-in-time restore.",
             "",
             "The leader archives committed entries asynchronously. While the archive is unavailable, the cluster"
                     + " retains the log. 'quorate restore' creates a shard from an archive."
