@@ -61,7 +61,7 @@ class DisasterRecoveryGuideTest {
 
     private void follow(String heading) throws Exception {
         for (String block : GUIDE.blocks(heading, "sh")) {
-            shell.run(block);
+            shell.follow(GUIDE, block);
             blocksRun.add(block);
         }
         shell.quorate("status");

@@ -127,7 +127,7 @@ class HaGuideTest {
             shell.stop("n3");
             List<String> replace = GUIDE.blocks("### Replace a dead machine", "sh");
             shell.run(replace.get(0));
-            List<CommandRun> runs = shell.run(replace.get(1));
+            List<CommandRun> runs = shell.follow(GUIDE, replace.get(1));
             assertThat(runs.get(0).out()).contains("n3 ", "does not answer; member of audit, meta, orders");
             assertThat(last(runs)).contains("3 of 3 nodes up", "n1", "n2", "n4");
             // The health monitors learn of the removal at their next poll.

@@ -3,6 +3,8 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.manual.ManualPage;
+import io.quorate.cli.manual.ShownOutput;
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.NodeDaemon;
 import io.quorate.cli.process.FreePorts;
@@ -19,8 +21,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Runs the shell blocks of the manual in a test's own directory and on free ports. Nodes and {@code ./quorate} commands run in this JVM,
@@ -32,10 +36,15 @@ final class ManualShell implements AutoCloseable {
     private static final Pattern START = Pattern.compile("\\./quorate node --config (\\S+).*");
     private static final Pattern ADDRESS = Pattern.compile("127\\.0\\.0\\.1:7([01])0([1-7])");
 
+    private static final Pattern READ = Pattern.compile("\\./quorate (status|kv scan|standby list)\\b.*");
+    private static final Pattern WITHOUT_CLUSTER =
+            Pattern.compile("\\./quorate (certs|backup verify|archive list|archive verify|topology validate) .*");
+
     private final Path directory;
     private final String documentedDirectory;
     private final List<Integer> ports = FreePorts.pick(2 * NODES);
     private final Map<String, String> variables = new TreeMap<>();
+    private final Map<String, String> names = new TreeMap<>();
     private final Map<Path, NodeDaemon> running = new TreeMap<>();
 
     /** @param documentedDirectory the directory that the page uses, for which {@code directory} stands in */
@@ -59,6 +68,36 @@ final class ManualShell implements AutoCloseable {
         }
         bash(script.toString());
         return runs;
+    }
+
+    /**
+     * Runs a block of a page, and compares the standard output of its commands with what the page shows. If the block ends with a read,
+     * that is repeated until the replicas have caught up.
+     */
+    List<CommandRun> follow(ManualPage page, String block) throws IOException, InterruptedException {
+        List<CommandRun> runs = run(block);
+        Optional<ShownOutput> shown = page.outputOf(block);
+        String printed = runs.stream().map(CommandRun::out).collect(Collectors.joining());
+        String last = block.lines().reduce("", (earlier, line) -> line);
+        if (shown.isPresent()
+                && !shown.get().isIn(printed)
+                && READ.matcher(last).matches()) {
+            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> shown.get()
+                    .assertIsIn(printed + run(last).get(0).out()));
+        } else {
+            shown.ifPresent(output -> output.assertIsIn(printed));
+        }
+        return runs;
+    }
+
+    /** Runs a whole block in bash, and returns what it printed. */
+    String script(String block) throws IOException, InterruptedException {
+        return bash(localize(block));
+    }
+
+    /** Uses another name for a file or directory that a page names. */
+    void rename(String documented, String actual) {
+        names.put(documented, actual);
     }
 
     /** Runs one {@code ./quorate} command, and returns what it printed. */
@@ -93,7 +132,11 @@ final class ManualShell implements AutoCloseable {
     }
 
     private String localize(String text) {
-        return ADDRESS.matcher(text.replace(documentedDirectory, directory.toString())
+        String renamed = text;
+        for (Map.Entry<String, String> name : names.entrySet()) {
+            renamed = renamed.replace(" " + name.getKey(), " " + name.getValue());
+        }
+        return ADDRESS.matcher(renamed.replace(documentedDirectory, directory.toString())
                         .replace(" config/topologies/", " ../config/topologies/"))
                 .replaceAll(address -> {
                     int index = NODES * Integer.parseInt(address.group(1)) + Integer.parseInt(address.group(2)) - 1;
@@ -131,9 +174,7 @@ final class ManualShell implements AutoCloseable {
     }
 
     private CommandRun command(String line) {
-        String timeout = line.startsWith(QUORATE + "certs ") || line.startsWith(QUORATE + "backup verify ")
-                ? ""
-                : " --timeout 5m";
+        String timeout = WITHOUT_CLUSTER.matcher(line).matches() ? "" : " --timeout 5m";
         String[] words = Arrays.stream((line.substring(QUORATE.length()) + timeout).split(" +"))
                 .map(word -> word.startsWith("$") ? variables.get(word.substring(1)) : word)
                 .toArray(String[]::new);

@@ -32,7 +32,8 @@ class ReadmeTest {
         assertThat(blocks).hasSize(2);
         shell.run(blocks.get(0));
         shell.start("n2", "n3");
-        assertThat(shell.run(blocks.get(1))).anyMatch(run -> run.out().equals("3" + System.lineSeparator()));
+        assertThat(shell.follow(README, blocks.get(1)))
+                .anyMatch(run -> run.out().equals("3" + System.lineSeparator()));
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** A Markdown page of the manual, as the tests that run or check it see it. */
@@ -47,6 +48,26 @@ public record ManualPage(Path file) {
     /** The code blocks of one language on the whole page. */
     public List<String> blocks(String language) throws IOException {
         return blocksIn(text(), language);
+    }
+
+    /** The output that the page shows for one of its shell blocks: the {@code text} block that comes next, if any. */
+    public Optional<ShownOutput> outputOf(String block) throws IOException {
+        return outputIn(text(), block);
+    }
+
+    /** The same within a section, for a block that the page repeats. */
+    public Optional<ShownOutput> outputOf(String heading, String block) throws IOException {
+        return outputIn(section(heading), block);
+    }
+
+    private static Optional<ShownOutput> outputIn(String text, String block) {
+        return BLOCK.matcher(text)
+                .results()
+                .dropWhile(found -> !found.group(2).equals(block))
+                .skip(1)
+                .findFirst()
+                .filter(next -> next.group(1).equals("text"))
+                .map(next -> new ShownOutput(next.group(2)));
     }
 
     private static List<String> blocksIn(String text, String language) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Puts the Java blocks of docs/embedding.md and of the guide, unchanged, into a program that declares the variables they use. The program
+ * Puts the Java blocks of the guides on embedding, unchanged, into a program that declares the variables they use. The program
  * is compiled with the README's {@code Tally} and run in its own JVM. {@code ReadmeTest} runs the README's own main method.
  */
 @Tag("integration")
@@ -30,16 +30,21 @@ class ReadmeCodeTest {
 
     private static final String PROGRAM = """
             import io.quorate.server.*;
+            import io.quorate.statemachine.app.*;
             import io.quorate.statemachine.client.*;
             import io.quorate.statemachine.kv.*;
             import io.quorate.statemachine.kv.client.*;
             import io.quorate.statemachine.node.*;
+            import io.quorate.statemachine.own.*;
             import io.quorate.statemachine.raft.*;
             import io.quorate.statemachine.raft.sync.*;
             import io.quorate.statemachine.rocksdb.*;
+            import io.quorate.statemachine.subscribe.*;
             import io.quorate.tests.kit.*;
             import io.quorate.topology.*;
             import io.quorate.wal.log.*;
+            import io.quorate.wal.slot.*;
+            import java.io.*;
             import java.nio.file.Path;
             import java.time.Duration;
             import java.util.*;
@@ -58,6 +63,12 @@ class ReadmeCodeTest {
                 // ---- Test your apply function
                 KIT
 
+                static COUNTER
+
+                static void subscribe(ClusterAdmin admin, java.util.function.BooleanSupplier running) {
+                    SUBSCRIPTION
+                }
+
                 static void keysAndValues(QuorateClient client) {
                     // ---- Keys and values
                     KV
@@ -72,6 +83,8 @@ class ReadmeCodeTest {
 
                 public static void main(String[] args) throws Exception {
                     new Program().tallyIsFitForReplication();
+                    ApplicationCheck.of(Counter::new, random -> Bytes.utf8("x")).queries(random -> Bytes.EMPTY)
+                            .histories(5, 20).otherJvms(0).check();
                     System.out.println("the kit passed it");
                     host(args[0]);
                     door(args[1]);
@@ -124,7 +137,10 @@ class ReadmeCodeTest {
                                     QuorateClient.create(ClientConfig.of(address).withTimeout(Duration.ofSeconds(60)))) {
                         admin.init(1);
                         admin.createShard(new ShardId("orders"), "kv", List.of(), 1);
+                        admin.typed().changeSlot(new ShardId("orders"), SlotCommand.of(SlotCommand.Operation.CREATE, "billing"));
                         keysAndValues(client);
+                        Iterator<Boolean> once = List.of(true, false).iterator();
+                        subscribe(admin, once::next);
                     }
                 }
 
@@ -180,6 +196,11 @@ class ReadmeCodeTest {
                                 .replace("KV\n", embedding.get(2))
                                 .replace("DOOR\n", embedding.get(3))
                                 .replace("KIT\n", withoutImports(embedding.get(4)))
+                                .replace(
+                                        "COUNTER\n", blocks("docs/own-state.md").get(0))
+                                .replace(
+                                        "SUBSCRIPTION\n",
+                                        blocks("docs/retries-and-changes.md").get(1))
                                 .replace("START\n", guide.get(0)));
         compile(host, program);
         String[] addresses =
@@ -188,6 +209,7 @@ class ReadmeCodeTest {
                 .contains(
                         "the kit passed it",
                         "apple is 4",
+                        "order at ",
                         "apples: 1 at lsn 1",
                         "a configured node counts 1",
                         "a server counts 2",
