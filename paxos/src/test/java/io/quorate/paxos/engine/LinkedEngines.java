@@ -15,25 +15,30 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.ConsensusGroup.Status;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.io.Directory;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadUnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.awaitility.Awaitility;
 
 /** Real engines on real files, which a thread connects in place of a network. */
 final class LinkedEngines implements AutoCloseable {
@@ -45,6 +50,9 @@ final class LinkedEngines implements AutoCloseable {
     volatile Predicate<Packet> passes = packet -> true;
 
     volatile Duration sendDelay = Duration.ZERO;
+
+    /** Long, so that a busy machine rarely causes an election. Set it before the first node starts. */
+    volatile Duration electionTimeout = Duration.ofMillis(1500);
 
     private final Path root;
     private final Map<String, Node> running = new ConcurrentHashMap<>();
@@ -90,6 +98,37 @@ final class LinkedEngines implements AutoCloseable {
 
     List<Node> all() {
         return List.copyOf(running.values());
+    }
+
+    /** Waits for a leader that a majority confirms, and that has applied everything that was chosen. */
+    Node leader(ShardDescriptor shard) {
+        return Awaitility.await("a leader of " + shard.shard())
+                .atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(5))
+                .until(
+                        () -> all().stream()
+                                .filter(node -> leads(node.replica(shard)))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private static boolean leads(RecordingReplica replica) {
+        if (replica == null || replica.group.status() != Status.LEADER) {
+            return false;
+        }
+        try {
+            return replica.group.readIndex().join() <= replica.appliedIndex();
+        } catch (CompletionException failure) {
+            if (failure.getCause() instanceof ReadUnavailableException) {
+                return false;
+            }
+            throw failure;
+        }
+    }
+
+    ShardWriter writer(ShardDescriptor shard) {
+        return new ShardWriter(() -> leader(shard).replica(shard));
     }
 
     void stop(Node node) throws IOException {
@@ -140,7 +179,7 @@ final class LinkedEngines implements AutoCloseable {
 
         @Override
         public Duration electionTimeout() {
-            return Duration.ofMillis(500);
+            return electionTimeout;
         }
 
         @Override

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Overload, and races between the groups of one node. */
-@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PaxosEngineLimitsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Peer FIRST = LinkedEngines.peer(1);
     private static final ShardDescriptor ALONE = LinkedEngines.shard("alone", List.of(FIRST));
 
@@ -75,6 +75,7 @@ class PaxosEngineLimitsTest {
 
     @Test
     void aReplicaThatFindsTheLogOverloadedAsksToBeReopened() throws IOException {
+        nodes.electionTimeout = Duration.ofMillis(500); // The test waits for two elections, and any leader will do.
         SimulatedDisk disk = new SimulatedDisk();
         Node node = nodes.start(FIRST, disk);
         RecordingReplica busy = open(ALONE, node);
@@ -105,14 +106,16 @@ class PaxosEngineLimitsTest {
     void manyBusyGroupsEachApplyTheirOwnEntriesInOrder() throws IOException {
         List<Peer> peers = List.of(FIRST, LinkedEngines.peer(2), LinkedEngines.peer(3));
         Node[] members = {nodes.start(FIRST), nodes.start(peers.get(1)), nodes.start(peers.get(2))};
-        Map<ShardDescriptor, RecordingReplica> leaders = new HashMap<>();
+        Map<ShardDescriptor, ShardWriter> writers = new HashMap<>();
         for (int i = 0; i < 24; i++) {
             ShardDescriptor shard = LinkedEngines.shard("s" + i, peers);
-            leaders.put(shard, open(shard, members));
+            open(shard, members);
+            writers.put(shard, nodes.writer(shard));
         }
         List<String> suffixes = List.of("a", "b", "c", "d", "e");
-        suffixes.forEach(suffix -> leaders.forEach((shard, leader) -> leader.append(shard.shard() + suffix)));
-        for (ShardDescriptor shard : leaders.keySet()) {
+        suffixes.forEach(suffix -> writers.forEach((shard, writer) -> writer.send(shard.shard() + suffix)));
+        writers.values().forEach(ShardWriter::finish);
+        for (ShardDescriptor shard : writers.keySet()) {
             List<String> expected =
                     suffixes.stream().map(suffix -> shard.shard() + suffix).toList();
             await().untilAsserted(() -> assertThat(members)

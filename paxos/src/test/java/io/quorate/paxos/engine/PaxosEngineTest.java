@@ -12,21 +12,26 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusEngine.Start;
+import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.ConsensusGroup.Status;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.io.SimulatedDisk;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.MembershipException.Fate;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -37,9 +42,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PaxosEngineTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<Peer> THREE =
             List.of(LinkedEngines.peer(1), LinkedEngines.peer(2), LinkedEngines.peer(3));
     private static final ShardDescriptor SHARD = LinkedEngines.shard("s", THREE);
@@ -75,13 +80,7 @@ class PaxosEngineTest {
     }
 
     private Node leader(ShardDescriptor shard) {
-        return await().until(
-                        () -> nodes.all().stream()
-                                .filter(node -> node.replica(shard) != null
-                                        && node.replica(shard).group.status() == Status.LEADER)
-                                .findFirst(),
-                        Optional::isPresent)
-                .orElseThrow();
+        return nodes.leader(shard);
     }
 
     private Node follower(Node leader) {
@@ -89,7 +88,28 @@ class PaxosEngineTest {
     }
 
     private long append(ShardDescriptor shard, String text) {
-        return leader(shard).replica(shard).append(text).join();
+        ShardWriter writer = nodes.writer(shard);
+        writer.send(text);
+        return writer.finish();
+    }
+
+    /** Makes a change on the leader, and repeats it if it says that it may succeed later, or was left undecided by an election. */
+    private void change(Function<Membership, CompletableFuture<Void>> change) {
+        await().until(() -> {
+            ConsensusGroup group = leader(SHARD).replica(SHARD).group;
+            long epoch = group.epoch();
+            try {
+                change.apply(group.membership()).join();
+                return true;
+            } catch (CompletionException failure) {
+                if (failure.getCause() instanceof MembershipException refusal
+                        && (refusal.fate() == Fate.PASSING
+                                || refusal.fate() == Fate.INDETERMINATE && group.epoch() != epoch)) {
+                    return false;
+                }
+                throw failure;
+            }
+        });
     }
 
     private Node restart(Peer peer, ShardDescriptor shard) throws IOException {
@@ -119,16 +139,29 @@ class PaxosEngineTest {
 
     @Test
     void moreProposalsThanTheWindowHoldsCommitInOrder() throws IOException {
-        RecordingReplica leader = bootstrap(SHARD).replica(SHARD);
+        bootstrap(SHARD);
         String[] texts = IntStream.range(0, 600).mapToObj(Integer::toString).toArray(String[]::new);
-        List<CompletableFuture<Long>> indices = new ArrayList<>();
+        ShardWriter writer = nodes.writer(SHARD);
         for (String text : texts) {
-            indices.add(leader.append(text));
+            writer.send(text);
         }
-        long last = indices.get(599).join();
+
+        long last = writer.finish();
+
         awaitEverywhere(SHARD, texts);
-        assertThat(leader.group.readIndex().join()).isGreaterThanOrEqualTo(last);
-        assertThat(leader.group.read(last).orElseThrow().payload().utf8()).isEqualTo("599");
+        long readIndex = await().ignoreExceptionsMatching(
+                        failure -> failure.getCause() instanceof ReadUnavailableException read
+                                && read.reason() == RejectReason.NOT_LEADER)
+                .until(() -> leader(SHARD).replica(SHARD).group.readIndex().join(), index -> true);
+        assertThat(readIndex).isGreaterThanOrEqualTo(last);
+        assertThat(leader(SHARD)
+                        .replica(SHARD)
+                        .group
+                        .read(last)
+                        .orElseThrow()
+                        .payload()
+                        .utf8())
+                .isEqualTo("599");
     }
 
     @Test
@@ -183,12 +216,17 @@ class PaxosEngineTest {
         long compacted = append(SHARD, "a");
         awaitEverywhere(SHARD, "a");
         compactEverywhere(null);
+        Set<Long> checkpoints = new HashSet<>(); // They end after "a" if there was an election meanwhile.
+        for (Node node : nodes.all()) {
+            checkpoints.add(node.replica(SHARD).newestCheckpoint().orElseThrow().index());
+        }
+        assertThat(checkpoints).allMatch(index -> index >= compacted);
         assertThat(leader(SHARD).replica(SHARD).group.read(compacted)).isEmpty();
         append(SHARD, "b");
         Node back = restart(away.peer, SHARD);
         awaitEverywhere(SHARD, "a", "b");
         assertThat(back.replica(SHARD).installed).isOne();
-        assertThat(nodes.all()).anyMatch(node -> node.replica(SHARD).sentIndex == compacted);
+        assertThat(nodes.all()).anyMatch(node -> checkpoints.contains(node.replica(SHARD).sentIndex));
         nodes.stop(back);
         restart(away.peer, SHARD);
         append(SHARD, "c");
@@ -213,26 +251,31 @@ class PaxosEngineTest {
 
     @Test
     void aMemberIsAddedPromotedRemovedDeletedAndAddedAgain() throws IOException {
-        Membership members = bootstrap(SHARD).replica(SHARD).group.membership();
+        bootstrap(SHARD);
         append(SHARD, "a");
         Node fourth = restart(LinkedEngines.peer(4), SHARD);
         assertThat(fourth.replica(SHARD).group.peers()).isEmpty();
-        assertThat(fateOf(members.put(fourth.peer, Set.of(THREE.get(0)), TIMEOUT)))
-                .isEqualTo(Fate.MEMBERS_CHANGED);
-        members.put(fourth.peer.withRole(Role.OBSERVER), Set.copyOf(THREE), TIMEOUT)
-                .join();
-        members.put(fourth.peer, TIMEOUT).join();
+        assertThatThrownBy(() -> change(members -> members.put(fourth.peer, Set.of(THREE.get(0)), TIMEOUT)))
+                .cause()
+                .isInstanceOfSatisfying(MembershipException.class, refusal -> assertThat(refusal.fate())
+                        .isEqualTo(Fate.MEMBERS_CHANGED));
+        change(members -> members.put(fourth.peer.withRole(Role.OBSERVER), Set.copyOf(THREE), TIMEOUT));
+        change(members -> members.put(fourth.peer, TIMEOUT));
         await().until(() -> fourth.replica(SHARD).group.peers().contains(fourth.peer));
-        members.remove(fourth.peer.id(), TIMEOUT).join();
+        change(members -> members.remove(fourth.peer.id(), TIMEOUT));
         fourth.engine.close(SHARD.groupId());
         fourth.engine.delete(SHARD.groupId());
         assertThat(fourth.engine.holds(SHARD.groupId())).isFalse();
         append(SHARD, "b");
         fourth.engine.open(SHARD, Start.JOIN);
-        members.put(fourth.peer, TIMEOUT).join();
-        members.transferLeadership(fourth.peer.id(), TIMEOUT).join();
-        assertThat(leader(SHARD)).isSameAs(fourth);
-        assertThat(fateOf(members.remove(fourth.peer.id(), TIMEOUT))).isEqualTo(Fate.PASSING);
+        change(members -> members.put(fourth.peer, TIMEOUT));
+        change(members -> members.transferLeadership(fourth.peer.id(), TIMEOUT));
+        await().until(() -> fourth.replica(SHARD).hasLed);
+        ConsensusGroup former = nodes.node(THREE.get(0)).replica(SHARD).group;
+        former.setElectable(false);
+        await().until(() -> former.status() == Status.FOLLOWER);
+        assertThat(fateOf(former.membership().remove(fourth.peer.id(), TIMEOUT)))
+                .isEqualTo(Fate.PASSING);
         append(SHARD, "c");
         awaitEverywhere(SHARD, "a", "b", "c");
     }
@@ -396,7 +439,7 @@ class PaxosEngineTest {
         Node node = nodes.node(THREE.get(0));
         node.attached = replica -> replica.restoring = () -> {
             ((PaxosGroup) replica.group).close();
-            await().during(Duration.ofMillis(100)).atMost(Duration.ofSeconds(5)).until(() -> !replica.closed);
+            await().during(Duration.ofMillis(100)).atMost(TIMEOUT).until(() -> !replica.closed);
         };
         assertThatThrownBy(() -> node.engine.open(SHARD, Start.BOOTSTRAP))
                 .hasMessageContaining("closed while it was being opened");

@@ -36,6 +36,8 @@ final class RecordingReplica implements GroupListener {
 
     volatile int installed;
     volatile long sentIndex = -1;
+    volatile long lastTextIndex = -1;
+    volatile boolean hasLed;
     /** How many entries were announced to follow another at once. */
     final AtomicInteger batched = new AtomicInteger();
 
@@ -44,6 +46,15 @@ final class RecordingReplica implements GroupListener {
     private final Path directory;
     private long epoch;
     private long index = -1;
+
+    /** The replica did not lead, or was deposed before it had applied the proposal. */
+    static final class NotLeaderException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NotLeaderException(String message) {
+            super(message);
+        }
+    }
 
     /** A proposal whose future gives its index. */
     private record Append(Bytes payload, CompletableFuture<Long> index) implements Proposal {
@@ -59,7 +70,9 @@ final class RecordingReplica implements GroupListener {
 
         @Override
         public void failed(RejectReason reason, String message) {
-            index.completeExceptionally(new IOException(reason + ": " + message));
+            String why = reason + ": " + message;
+            index.completeExceptionally(
+                    reason == RejectReason.NOT_LEADER ? new NotLeaderException(why) : new IOException(why));
         }
     }
 
@@ -72,6 +85,10 @@ final class RecordingReplica implements GroupListener {
         Append append = new Append(Bytes.utf8(text), new CompletableFuture<>());
         group.propose(append);
         return append.index();
+    }
+
+    synchronized long appliedIndex() {
+        return index;
     }
 
     synchronized void checkpoint() throws IOException {
@@ -110,6 +127,7 @@ final class RecordingReplica implements GroupListener {
             epoch = entry.epoch();
             index = entry.index();
             if (!text.isEmpty()) {
+                lastTextIndex = index;
                 texts.add(text);
             }
         }
@@ -156,7 +174,7 @@ final class RecordingReplica implements GroupListener {
 
     @Override
     public void leaderReady() {
-        // The tests ask the group for its status.
+        hasLed = true;
     }
 
     @Override
