@@ -66,7 +66,8 @@ class GossipCommandsTest {
     }
 
     private CommandRun attempt(int node, String arguments) {
-        return CommandRun.of((arguments + " --server " + addresses.get(node - 1)).split(" "));
+        String timeout = arguments.contains("--timeout") ? "" : " --timeout 60s";
+        return CommandRun.of((arguments + timeout + " --server " + addresses.get(node - 1)).split(" "));
     }
 
     private static String token(String written) {

@@ -178,11 +178,11 @@ final class ManualShell implements AutoCloseable {
         String[] words = Arrays.stream((line.substring(QUORATE.length()) + timeout).split(" +"))
                 .map(word -> word.startsWith("$") ? variables.get(word.substring(1)) : word)
                 .toArray(String[]::new);
-        if (words[0].equals("status")) { // followers need a moment to learn of a new leader
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() -> CommandRun.of(words).status() == 0);
-        }
-        CommandRun run = CommandRun.of(words);
+        // Followers need a moment to learn of a new leader, and the next election may begin at any time.
+        CommandRun run = words[0].equals("status")
+                ? await().atMost(Duration.ofSeconds(60))
+                        .until(() -> CommandRun.of(words), status -> status.status() == 0)
+                : CommandRun.of(words);
         assertThat(run.status()).as("%s: %s", line, run).isZero();
         return run;
     }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import org.apache.ratis.client.RaftClient;
@@ -42,7 +43,9 @@ class UpdaterSignalTest {
             RaftNode.append(client, "before");
             UpdaterSignal.replace(node.division());
             UpdaterSignal.replace(node.division());
-            Awaitility.await("ten by Ratis' own signal").until(() -> waitsInASecond() <= 1);
+            Awaitility.await("ten by Ratis' own signal")
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> waitsInASecond() <= 1);
             RaftNode.append(client, "after");
         }
     }

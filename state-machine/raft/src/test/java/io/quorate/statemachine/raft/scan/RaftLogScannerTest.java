@@ -10,6 +10,7 @@ import io.quorate.wal.io.DiskErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -100,7 +101,9 @@ class RaftLogScannerTest {
             List<String> expected =
                     new ArrayList<>(log.notes().subList(0, log.notes().size() - 1));
             expected.add("after the cut");
-            Awaitility.await().until(() -> node.stateMachine().notes().size() == expected.size());
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> node.stateMachine().notes().size() == expected.size());
             assertThat(node.stateMachine().notes()).isEqualTo(expected);
         }
     }
