@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,8 @@ class AdmissionTest {
     }
 
     private static HostConfig twoAtOnce(HostConfig config) {
-        return config.withRaft(config.raft().withBatches(new BatchLimits(4096, 4096, 1, 2, QUEUE, 1 << 20)));
+        return config.withRaft(
+                slowToGiveUp(config).raft().withBatches(new BatchLimits(4096, 4096, 1, 2, QUEUE, 1 << 20)));
     }
 
     /** A leader that goes on leading for some seconds when it hears of nobody: longer than it takes to stop the others. */
@@ -76,42 +78,63 @@ class AdmissionTest {
 
     @Test
     void whatDoesNotFitOrComesTooLateIsNamedAndNothingElseIsLost() {
+        AtomicInteger runs = new AtomicInteger();
+        LeaderEpoch.repeat(() -> overloadTheLeader(directory.resolve("run-" + runs.incrementAndGet())));
+    }
+
+    private static void overloadTheLeader(Path place) {
         try (ApplyGate gate = new ApplyGate();
                 InProcessCluster cluster =
-                        new InProcessCluster(directory, List.of(() -> new Ledger(gate)), AdmissionTest::narrow);
+                        new InProcessCluster(place, List.of(() -> new Ledger(gate)), AdmissionTest::slowToGiveUp);
                 ApplyGate opened = gate) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
+            cluster.host("n1").leadFirst(shard.groupId());
             HostedShard leader = cluster.leader(shard);
-            assertRejected(answer(append(leader, "x".repeat(5000), TIMEOUT)), RejectReason.TOO_LARGE);
-            assertRejected(
-                    answer(append(cluster.shard(cluster.follower(shard), shard), "to a follower", TIMEOUT)),
-                    RejectReason.NOT_LEADER);
-
-            // one in flight and held in apply: whatever comes now waits in the queue
-            CompletableFuture<AppendOutcome> held = append(leader, "hold", SHORT);
-            AppendOutcome neverLogged = answer(append(leader, "late", SHORT));
-            assertRejected(neverLogged, RejectReason.DEADLINE);
-            assertThat(answer(held)).as("logged, then too late").isInstanceOf(Indeterminate.class);
-
+            LeaderEpoch epoch = new LeaderEpoch(leader);
             List<CompletableFuture<AppendOutcome>> appends = new ArrayList<>();
-            for (int i = 0; i < QUEUE + 3; i++) {
-                appends.add(append(leader, "entry " + i, TIMEOUT));
-            }
-            for (int i = QUEUE; i < QUEUE + 3; i++) {
-                assertRejected(answer(appends.get(i)), RejectReason.QUEUE_FULL);
-            }
-            assertThat(appends.subList(0, QUEUE)).noneMatch(CompletableFuture::isDone);
+            epoch.whileLeading(() -> {
+                assertRejected(answer(append(leader, "x".repeat(5000), TIMEOUT)), RejectReason.TOO_LARGE);
+                assertRejected(
+                        answer(append(cluster.shard(cluster.follower(shard), shard), "to a follower", TIMEOUT)),
+                        RejectReason.NOT_LEADER);
+
+                // one in flight and held in apply: whatever comes now waits in the queue
+                assertThat(hold(leader)).as("logged, then too late").isInstanceOf(Indeterminate.class);
+                assertRejected(answer(append(leader, "late", SHORT)), RejectReason.DEADLINE);
+
+                for (int i = 0; i < QUEUE + 3; i++) {
+                    appends.add(append(leader, "entry " + i, TIMEOUT));
+                }
+                for (int i = QUEUE; i < QUEUE + 3; i++) {
+                    assertRejected(answer(appends.get(i)), RejectReason.QUEUE_FULL);
+                }
+                assertThat(appends.subList(0, QUEUE)).noneMatch(CompletableFuture::isDone);
+            });
+
             opened.open();
             Map<Lsn, String> acknowledged = new TreeMap<>();
             for (int i = 0; i < QUEUE; i++) {
-                AppendOutcome outcome = answer(appends.get(i));
+                AppendOutcome outcome = epoch.join(appends.get(i).orTimeout(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS));
                 assertThat(outcome).isInstanceOf(Committed.class);
                 acknowledged.put(((Committed) outcome).lsn(), "entry " + i);
             }
             Lsn last = Replicas.assertEqualState(cluster, shard);
-            assertThat(last.value()).as("the one held, and those in the queue").isEqualTo(1 + QUEUE);
+            epoch.whileLeading(() -> assertThat(last.value())
+                    .as("the one held, and those in the queue")
+                    .isEqualTo(1 + QUEUE));
             Replicas.assertExactlyOnce(leader, acknowledged);
         }
+    }
+
+    /** Appends the entry that the gate holds. Its short deadline passes in the queue as long as the new leader is not ready. */
+    private static AppendOutcome hold(HostedShard leader) {
+        return Awaitility.await("the entry is logged")
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> answer(append(leader, "hold", SHORT)),
+                        outcome ->
+                                !(outcome instanceof Rejected rejected && rejected.reason() == RejectReason.DEADLINE));
     }
 
     /** Nobody else could take over, and there are two Raft entries: the second is not applied yet when the node is told to stop. */
@@ -122,6 +145,7 @@ class AdmissionTest {
                         new InProcessCluster(directory, List.of(() -> new Ledger(gate)), AdmissionTest::twoAtOnce);
                 ApplyGate opened = gate) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            cluster.host("n1").leadFirst(shard.groupId());
             String node = cluster.awaitLeader(shard);
             HostedShard leader = cluster.shard(node, shard);
             List<CompletableFuture<AppendOutcome>> handed =

@@ -171,10 +171,10 @@ class ArchiverTest {
     }
 
     private static void archiveTo(Path place, HostedShard leader, String settings) {
-        leader.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE).join();
+        LeaderEpoch epoch = new LeaderEpoch(leader);
+        epoch.join(leader.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE));
         String target = "archive:" + place + " " + settings;
-        leader.changeSlot(new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false), PATIENCE)
-                .join();
+        epoch.join(leader.changeSlot(new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false), PATIENCE));
     }
 
     @Test
@@ -184,7 +184,7 @@ class ArchiverTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            archiveTo(place, cluster.leader(shard));
+            LeaderEpoch.repeat(() -> archiveTo(place, cluster.leader(shard)));
             try (Shipping shipping = new Shipping(cluster);
                     QuorateClient client = cluster.client(UnaryOperator.identity());
                     Load load = Load.start(client.shard(shard.shard()), 4, 100)) {

@@ -29,12 +29,14 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.stripe.chunk.NodeChunks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -238,6 +240,14 @@ public final class InProcessCluster implements AutoCloseable {
         return shard(awaitLeader(descriptor), descriptor);
     }
 
+    /** Makes one call on the leader, and repeats it on the next leader if a change of leaders {@linkplain LeaderEpoch#join interrupts} it. */
+    public <T> T onLeader(ShardDescriptor descriptor, Function<HostedShard, CompletableFuture<T>> call) {
+        return LeaderEpoch.repeatAndGet(() -> {
+            HostedShard leader = leader(descriptor);
+            return new LeaderEpoch(leader).join(call.apply(leader));
+        });
+    }
+
     /** Some running node that does not lead. */
     public String follower(ShardDescriptor descriptor) {
         String leader = awaitLeader(descriptor);
@@ -247,14 +257,14 @@ public final class InProcessCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** The node that leads now, if any does. */
+    /** The node that leads now, if any does. Of two that believe so, it is the one with the later epoch. */
     public Optional<String> leaderNow(ShardDescriptor descriptor) {
-        return running.keySet().stream()
-                .filter(node -> running.get(node)
-                        .find(descriptor.shard())
-                        .filter(shard -> shard.status().leads())
-                        .isPresent())
-                .findFirst();
+        return running.values().stream()
+                .flatMap(host -> host.find(descriptor.shard()).stream())
+                .map(HostedShard::status)
+                .filter(LogStatus::leads)
+                .max(Comparator.comparingLong(LogStatus::epoch))
+                .map(status -> status.self().node().value());
     }
 
     /** Waits until a node leads and names it. */

@@ -55,14 +55,29 @@ public final class Replicas {
     /** Equal LSN means equal state: on every running node. Returns the LSN. */
     public static Lsn assertEqualState(InProcessCluster cluster, ShardDescriptor shard) {
         Lsn lsn = awaitSameLsn(cluster, shard);
-        Map<String, StateDigest> digests = new TreeMap<>();
-        for (String node : cluster.runningNodes()) {
-            digests.put(node, cluster.shard(node, shard).digest().join());
-        }
+        // An election adds a consensus entry, which may come between two digests.
+        Map<String, StateDigest> digests = Awaitility.await("digests at the same index")
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> digests(cluster, shard),
+                        all -> all.values().stream()
+                                        .map(digest -> digest.position().index())
+                                        .distinct()
+                                        .count()
+                                == 1);
         assertThat(digests.values().stream().distinct())
                 .as("digests at lsn " + lsn + ": " + digests)
                 .hasSize(1);
         return lsn;
+    }
+
+    private static Map<String, StateDigest> digests(InProcessCluster cluster, ShardDescriptor shard) {
+        Map<String, StateDigest> digests = new TreeMap<>();
+        for (String node : cluster.runningNodes()) {
+            digests.put(node, cluster.shard(node, shard).digest().join());
+        }
+        return digests;
     }
 
     /** All that was acknowledged lies under its LSN, and nothing lies there twice. */

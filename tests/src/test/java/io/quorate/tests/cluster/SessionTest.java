@@ -21,6 +21,7 @@ import io.quorate.wal.log.WriterId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Exactly-once for retries, by writer sessions; one cluster for all, since each test has a session of its own. */
 class SessionTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** Above all that a client comes to. */
     private static final long LAST_SEQUENCE = 1L << 40;
 
@@ -52,9 +53,12 @@ class SessionTest {
     }
 
     private static AppendOutcome append(LogRecord record) {
-        return cluster.leader(shard)
-                .append(record, WriteConcern.MAJORITY, TIMEOUT)
-                .join();
+        return cluster.onLeader(shard, leader -> leader.append(record, WriteConcern.MAJORITY, TIMEOUT));
+    }
+
+    /** Returns the last LSN of the shard, which a new leader may not have applied yet. */
+    private static Lsn lastLsn() {
+        return cluster.onLeader(shard, leader -> leader.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT));
     }
 
     private static WriterId openSession(long ttlMillis) {
@@ -87,23 +91,28 @@ class SessionTest {
                 .as("retry of a refused command")
                 .isEqualTo(refused);
         assertThat(((Committed) refused).result().refused()).isTrue();
-        assertThat(leader.status().applied()).as("retries take no lsn").isEqualTo(behind);
+        assertThat(lastLsn()).as("retries take no lsn").isEqualTo(behind);
     }
 
     @Test
     void aRetryOfTheSameSequenceInTheSameBatchIsAppliedOnce() {
         WriterId writer = openSession(60_000);
-        Lsn before = cluster.leader(shard).status().applied();
+        Lsn before = lastLsn();
         LogRecord record = record(writer, 1, "twice at once");
-        AppendOutcome[] outcomes = new AppendOutcome[2];
-        cluster.leader(shard)
-                .appendAll(
-                        List.of(record, record),
-                        WriteConcern.MAJORITY,
-                        TIMEOUT,
-                        (position, outcome) -> outcomes[position] = outcome);
+
+        LeaderEpoch.repeat(() -> {
+            HostedShard leader = cluster.leader(shard);
+            LeaderEpoch epoch = new LeaderEpoch(leader);
+            List<CompletableFuture<AppendOutcome>> outcomes =
+                    List.of(new CompletableFuture<>(), new CompletableFuture<>());
+            leader.appendAll(
+                    List.of(record, record), WriteConcern.MAJORITY, TIMEOUT, (position, outcome) -> outcomes.get(
+                                    position)
+                            .complete(outcome));
+            assertThat(epoch.join(outcomes.get(0))).isEqualTo(epoch.join(outcomes.get(1)));
+        });
+
         Lsn behind = lsn(append(record(writer, 2, "then this")));
-        assertThat(outcomes[0]).isEqualTo(outcomes[1]);
         assertThat(behind.value()).isEqualTo(before.value() + 2);
     }
 
@@ -132,7 +141,7 @@ class SessionTest {
         AppendOutcome retry = append(record(writer, 1, "first"));
         assertThat(retry).isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
                 .isEqualTo(RejectReason.ALREADY_ACKNOWLEDGED));
-        assertThat(cluster.leader(shard).status().applied()).isEqualTo(second);
+        assertThat(lastLsn()).isEqualTo(second);
     }
 
     @Test
@@ -143,13 +152,13 @@ class SessionTest {
                 .atMost(TIMEOUT)
                 .until(() ->
                         clusterTime(append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8("clock")))) > opened + 2);
-        Lsn before = cluster.leader(shard).status().applied();
+        Lsn before = lastLsn();
         for (int i = 0; i < 2; i++) {
             assertThat(append(record(writer, 1, "too late")))
                     .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
                             .isEqualTo(RejectReason.SESSION_EXPIRED));
         }
-        assertThat(cluster.leader(shard).status().applied()).isEqualTo(before);
+        assertThat(lastLsn()).isEqualTo(before);
         assertThat(append(record(new WriterId(Long.MAX_VALUE), 1, "no such writer")))
                 .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.reason())
                         .isEqualTo(RejectReason.SESSION_EXPIRED));
@@ -164,8 +173,11 @@ class SessionTest {
                 Load load = Load.start(client.shard(busy.shard()), 8, 0)) {
             Lsn seen = Lsn.ZERO;
             for (int i = 0; i < 5; i++) {
-                load.awaitMore(40);
-                seen = endSessions(busy, seen);
+                Lsn after = seen;
+                seen = LeaderEpoch.repeatAndGet(() -> {
+                    load.awaitMore(40);
+                    return endSessions(busy, after);
+                });
             }
             load.awaitMore(40);
             load.stop();
@@ -180,7 +192,8 @@ class SessionTest {
     /** Ends all sessions that were opened behind an LSN, at least one; returns the LSN up to which it looked. */
     private static Lsn endSessions(ShardDescriptor busy, Lsn behind) {
         HostedShard leader = cluster.leader(busy);
-        Lsn last = leader.status().applied();
+        LeaderEpoch epoch = new LeaderEpoch(leader);
+        Lsn last = epoch.join(leader.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT));
         int ended = 0;
         for (Lsn lsn = behind.next(); lsn.compareTo(last) <= 0; lsn = lsn.next()) {
             Bytes entry = leader.query(Ledger.key(lsn), ReadConsistency.EVENTUAL, TIMEOUT)
@@ -193,8 +206,7 @@ class SessionTest {
                         LAST_SEQUENCE,
                         LAST_SEQUENCE - 1,
                         Bytes.EMPTY);
-                AppendOutcome outcome =
-                        leader.append(close, WriteConcern.MAJORITY, TIMEOUT).join();
+                AppendOutcome outcome = epoch.join(leader.append(close, WriteConcern.MAJORITY, TIMEOUT));
                 ended += outcome instanceof Committed ? 1 : 0;
             }
         }

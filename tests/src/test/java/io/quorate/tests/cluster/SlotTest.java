@@ -47,8 +47,14 @@ class SlotTest {
         return config.withRaft(SmallSegments.keeping(10, 1L << 20)).withCheckpoints(Duration.ofMillis(300), 1 << 20);
     }
 
+    /** Raises the feature level to the first that has slots. */
+    static void raiseVersions(InProcessCluster cluster, ShardDescriptor shard) {
+        AppendOutcome raised = cluster.onLeader(shard, leader -> leader.raiseVersions(WITH_SLOTS, PATIENCE));
+        assertThat(raised).isInstanceOf(Committed.class);
+    }
+
     private static AppendOutcome change(InProcessCluster cluster, ShardDescriptor shard, SlotCommand command) {
-        return cluster.leader(shard).changeSlot(command, PATIENCE).join();
+        return cluster.onLeader(shard, leader -> leader.changeSlot(command, PATIENCE));
     }
 
     private static Lsn create(InProcessCluster cluster, ShardDescriptor shard, String name, long maxBytes) {
@@ -107,7 +113,7 @@ class SlotTest {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             SlotCommand early = new SlotCommand(Operation.CREATE, "reader", Lsn.ZERO, 0);
             assertThat(change(cluster, shard, early)).isInstanceOf(Rejected.class);
-            cluster.leader(shard).raiseVersions(WITH_SLOTS, PATIENCE).join();
+            raiseVersions(cluster, shard);
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
                     Load load = Load.start(client.shard(shard.shard()), 4, 2000)) {
                 load.awaitMore(50);
@@ -175,7 +181,7 @@ class SlotTest {
     void aSlotThatHoldsBackTooMuchIsInvalidated() {
         try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), SlotTest::forgetful)) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            cluster.leader(shard).raiseVersions(WITH_SLOTS, PATIENCE).join();
+            raiseVersions(cluster, shard);
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
                     LoggedLines lines = new LoggedLines("io.quorate.statemachine");
                     Load load = Load.start(client.shard(shard.shard()), 4, 2000)) {

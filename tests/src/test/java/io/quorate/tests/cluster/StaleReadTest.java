@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.raft.HostConfig;
-import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -66,12 +66,39 @@ class StaleReadTest {
     }
 
     private static Lsn write(HostedShard shard, String value) {
-        return ((Committed) shard.append(
-                                LogRecord.sessionless(EntryKind.USER, Bytes.utf8(value)),
-                                WriteConcern.MAJORITY,
-                                PATIENCE)
-                        .join())
-                .lsn();
+        LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(value));
+        return ((Committed) new LeaderEpoch(shard).join(shard.append(record, WriteConcern.MAJORITY, PATIENCE))).lsn();
+    }
+
+    private static Lsn read(InProcessCluster cluster, ShardDescriptor shard, HostedShard replica) {
+        return cluster.onLeader(shard, leader -> replica.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE));
+    }
+
+    /** Makes n1 the leader, writes there, and cuts it off until another node leads, too. Returns the LSN of the write. */
+    private static Lsn isolateTheLeader(InProcessCluster cluster, ShardDescriptor shard, Partition partition) {
+        partition.heal();
+        PeerId first = cluster.peer("n1").id();
+        cluster.onLeader(shard, leader -> leader.membership().transferLeadership(first, PATIENCE));
+        HostedShard old = cluster.shard("n1", shard);
+        LeaderEpoch epoch = new LeaderEpoch(old);
+        Lsn before = write(old, "old");
+        assertThat(epoch.join(old.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE)))
+                .isEqualTo(before);
+
+        partition.isolate(first.toString());
+        successor(cluster, shard);
+        epoch.whileLeading(() -> assertThat(old.status().leads())
+                .as("the old leader does not know")
+                .isTrue());
+        return before;
+    }
+
+    /** Waits until n2 or n3 leads. */
+    private static HostedShard successor(InProcessCluster cluster, ShardDescriptor shard) {
+        String node = Awaitility.await("another leads")
+                .atMost(PATIENCE)
+                .until(() -> cluster.awaitLeader(shard), leader -> !leader.equals("n1"));
+        return cluster.shard(node, shard);
     }
 
     private static ReadUnavailableException refusedRead(HostedShard replica) {
@@ -96,28 +123,10 @@ class StaleReadTest {
             cluster.intercept("n2", gate);
             cluster.intercept("n3", gate);
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            Peer first = cluster.peer("n1");
-            write(cluster.leader(shard), "first");
-            cluster.leader(shard)
-                    .membership()
-                    .transferLeadership(first.id(), PATIENCE)
-                    .join();
+            LeaderEpoch.repeat(() -> write(cluster.leader(shard), "first"));
             HostedShard old = cluster.shard("n1", shard);
-            Lsn before = write(old, "old");
-            assertThat(old.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE).join())
-                    .isEqualTo(before);
-
-            partition.isolate(first.id().toString());
-            String next = Awaitility.await("another leads")
-                    .atMost(PATIENCE)
-                    .until(
-                            () -> List.of("n2", "n3").stream()
-                                    .filter(node ->
-                                            cluster.shard(node, shard).status().leads())
-                                    .findFirst()
-                                    .orElse(""),
-                            node -> !node.isEmpty());
-            Lsn newer = write(cluster.shard(next, shard), "new");
+            Lsn before = LeaderEpoch.repeatAndGet(() -> isolateTheLeader(cluster, shard, partition));
+            Lsn newer = LeaderEpoch.repeatAndGet(() -> write(successor(cluster, shard), "new"));
             assertThat(old.status().leads()).as("the old leader does not know").isTrue();
             assertThat(old.readBarrier(ReadConsistency.EVENTUAL, PATIENCE).join())
                     .isEqualTo(before);
@@ -133,17 +142,13 @@ class StaleReadTest {
                     .as("the others are in a later term")
                     .isEqualTo(RejectReason.NOT_LEADER);
             assertThat(old.status().leads()).as("it still does not know").isTrue();
-            assertThat(cluster.shard(next, shard)
-                            .readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE)
-                            .join())
-                    .isEqualTo(newer);
+            assertThat(read(cluster, shard, successor(cluster, shard))).isEqualTo(newer);
 
             partition.heal();
             Awaitility.await("the old leader follows")
                     .atMost(PATIENCE)
                     .until(() -> old.status().applied().equals(newer));
-            assertThat(old.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE).join())
-                    .isEqualTo(newer);
+            assertThat(read(cluster, shard, old)).isEqualTo(newer);
             Replicas.assertEqualState(cluster, shard);
         }
     }

@@ -27,10 +27,14 @@ import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -47,18 +51,29 @@ class StandbyTest {
 
     private static void follow(
             InProcessCluster primary, ShardDescriptor shard, InProcessCluster standby, boolean awaited) {
-        HostedShard leader = primary.leader(shard);
-        leader.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE).join();
+        primary.onLeader(shard, leader -> leader.raiseVersions(new LogVersions(VersionSupport.SLOTS, 1), PATIENCE));
         String target = standby.runningNodes().stream()
                 .map(node -> standby.peer(node).address())
                 .collect(Collectors.joining(","));
-        AppendOutcome made = leader.changeSlot(
-                        new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target + " compress=lz4", awaited),
-                        PATIENCE)
-                .join();
-        assertThat(made).isInstanceOfSatisfying(Committed.class, committed -> assertThat(
-                        committed.result().refused())
-                .isFalse());
+        SlotCommand create = new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target + " compress=lz4", awaited);
+        commitOnce(primary, shard, leader -> leader.changeSlot(create, PATIENCE));
+    }
+
+    /** Commits a command that takes effect once. It may be refused only if an earlier attempt was undecided, and so may have done it. */
+    private static Committed commitOnce(
+            InProcessCluster cluster,
+            ShardDescriptor shard,
+            Function<HostedShard, CompletableFuture<AppendOutcome>> command) {
+        AtomicBoolean undecided = new AtomicBoolean();
+        AppendOutcome outcome = cluster.onLeader(shard, leader -> command.apply(leader)
+                .whenComplete((attempt, failure) ->
+                        undecided.compareAndSet(false, attempt instanceof AppendOutcome.Indeterminate)));
+        assertThat(outcome).isInstanceOf(Committed.class);
+        Committed committed = (Committed) outcome;
+        if (!undecided.get()) {
+            assertThat(committed.result().refused()).isFalse();
+        }
+        return committed;
     }
 
     /** Waits until all replicas of both are at the same entry, and compares what they have. */
@@ -117,18 +132,25 @@ class StandbyTest {
                 standby.start(away);
                 primary.start(before);
                 load.stop();
+                Lsn acknowledged = Collections.max(load.acknowledged().keySet());
+                await("the standby has what was acknowledged")
+                        .atMost(PATIENCE)
+                        .until(() -> standby.leader(copy).status().applied().compareTo(acknowledged) >= 0);
                 assertSame(primary, shard, standby, copy);
                 Replicas.assertExactlyOnce(standby.leader(copy), load.acknowledged());
-                assertThat(shipping.progress(shard, SLOT)).isPresent();
+                await("the leader ships").atMost(PATIENCE).until(() -> shipping.progress(shard, SLOT)
+                        .isPresent());
 
                 Lsn last = standby.leader(copy).status().applied();
-                Committed promoted = (Committed)
-                        standby.leader(copy).shipping().promote(false, PATIENCE).join();
-                assertThat(promoted.result().refused()).isFalse();
+                Committed promoted =
+                        commitOnce(standby, copy, leader -> leader.shipping().promote(false, PATIENCE));
                 assertThat(promoted.lsn())
                         .as("its own first entry, behind what came meanwhile")
                         .isGreaterThan(last);
-                assertThat(append(standby.leader(copy), "mine")).isInstanceOf(Committed.class);
+                LogRecord mine = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("mine"));
+                AppendOutcome own =
+                        standby.onLeader(copy, leader -> leader.append(mine, WriteConcern.MAJORITY, PATIENCE));
+                assertThat(own).isInstanceOf(Committed.class);
                 await("the old primary takes no more appends")
                         .atMost(PATIENCE)
                         .until(() -> append(primary.leader(shard), "late") instanceof Rejected rejected

@@ -2,6 +2,7 @@ package io.quorate.tests.contract;
 
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.tests.cluster.InProcessCluster;
+import io.quorate.tests.cluster.LeaderEpoch;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
@@ -28,12 +29,19 @@ final class RaftLogs implements AutoCloseable {
 
     RaftLogs(Path directory, Consensus engine) {
         cluster = new InProcessCluster(directory, List.of(Ledger::new), RaftLogs::slowToGiveUp).using(engine);
-        shared = cluster.found(3, "s1", Ledger.NAME);
+        shared = bootstrap("s1", cluster.startAll(3));
     }
 
     /** A leader goes on leading for seconds when it hears of nobody: longer than it takes to remove the others. */
     private static HostConfig slowToGiveUp(HostConfig config) {
         return config.withRaft(config.raft().withElectionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(5)));
+    }
+
+    /** One member campaigns at once, as after {@code shards create}, so that the first election does not wait for a timeout. */
+    private ShardDescriptor bootstrap(String name, List<Peer> members) {
+        ShardDescriptor shard = cluster.openEverywhere(name, Ledger.NAME, members);
+        cluster.host("n1").leadFirst(shard.groupId());
+        return shard;
     }
 
     List<ReplicatedLog> replicas() {
@@ -47,7 +55,7 @@ final class RaftLogs implements AutoCloseable {
     }
 
     ReplicatedLog alone() {
-        return cluster.leader(cluster.openEverywhere("alone-" + ++others, Ledger.NAME, List.of(cluster.peer("n1"))));
+        return cluster.leader(bootstrap("alone-" + ++others, List.of(cluster.peer("n1"))));
     }
 
     ReplicatedLog reopened(ReplicatedLog alone) {
@@ -65,10 +73,10 @@ final class RaftLogs implements AutoCloseable {
     }
 
     ReplicatedLog leaderOfNobody() {
-        ShardDescriptor shard = cluster.openEverywhere("lost-" + ++others, Ledger.NAME, shared.peers());
+        ShardDescriptor shard = bootstrap("lost-" + ++others, shared.peers());
         ReplicatedLog leader = cluster.leader(shard);
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("before they went"));
-        if (!(leader.append(record, WriteConcern.ALL, PATIENCE).join() instanceof Committed)) {
+        if (!(new LeaderEpoch(leader).join(leader.append(record, WriteConcern.ALL, PATIENCE)) instanceof Committed)) {
             throw new IllegalStateException("the shard does not serve");
         }
         String self = leader.status().self().node().value();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorate.tests.cluster.LeaderEpoch;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -35,16 +36,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
  * What a {@link ReplicatedLog} of total order promises, whatever replicates it. The tests share the logs that {@link #replicas}
- * hands out, so each looks at differences only.
+ * hands out, so each looks at differences only. The leader may change at any time, in which case a test begins again.
  */
 public abstract class ReplicatedLogContract {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration SHORT = Duration.ofMillis(200);
+    private static final Duration ENOUGH_TO_BE_LOGGED = Duration.ofSeconds(1);
 
     /** All replicas of one shard, at least three, running; one of them leads or soon will. */
     protected abstract List<ReplicatedLog> replicas();
@@ -83,12 +86,25 @@ public abstract class ReplicatedLogContract {
         return LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
     }
 
-    private CompletableFuture<AppendOutcome> append(LogRecord record) {
-        return leader().append(record, WriteConcern.MAJORITY, TIMEOUT);
+    private void underOneLeader(Consumer<LeaderEpoch> step) {
+        LeaderEpoch.repeat(() -> step.accept(new LeaderEpoch(leader())));
     }
 
-    private Lsn commit(LogRecord record) {
-        AppendOutcome outcome = append(record).join();
+    private static AppendOutcome append(LeaderEpoch epoch, LogRecord record) {
+        return append(epoch, record, WriteConcern.MAJORITY);
+    }
+
+    private static AppendOutcome append(LeaderEpoch epoch, LogRecord record, WriteConcern concern) {
+        return epoch.join(epoch.leader().append(record, concern, TIMEOUT));
+    }
+
+    private static WriterId openSession(LeaderEpoch epoch) {
+        LogRecord open = LogRecord.sessionless(EntryKind.SESSION_OPEN, BatchSequencer.sessionOpenPayload(60_000));
+        return new WriterId(commit(epoch, open).value());
+    }
+
+    private static Lsn commit(LeaderEpoch epoch, LogRecord record) {
+        AppendOutcome outcome = append(epoch, record);
         assertThat(outcome).isInstanceOf(Committed.class);
         return ((Committed) outcome).lsn();
     }
@@ -118,67 +134,74 @@ public abstract class ReplicatedLogContract {
 
     @Test
     void givesDenseLsnsInTheOrderOfAppending() {
-        ReplicatedLog leader = leader();
-        List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
-        Lsn before = commit(record("first"));
-        for (int i = 0; i < 100; i++) {
-            outcomes.add(leader.append(record("entry " + i), WriteConcern.MAJORITY, TIMEOUT));
-        }
-        for (int i = 0; i < 100; i++) {
-            assertThat(outcomes.get(i).join())
-                    .isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
-                            .isEmpty());
-            assertThat(((Committed) outcomes.get(i).join()).lsn().value()).isEqualTo(before.value() + 1 + i);
-        }
+        underOneLeader(epoch -> {
+            List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
+            Lsn before = commit(epoch, record("first"));
+            for (int i = 0; i < 100; i++) {
+                outcomes.add(epoch.leader().append(record("entry " + i), WriteConcern.MAJORITY, TIMEOUT));
+            }
+            for (int i = 0; i < 100; i++) {
+                assertThat(epoch.join(outcomes.get(i)))
+                        .isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
+                                .isEmpty());
+                assertThat(((Committed) outcomes.get(i).join()).lsn().value()).isEqualTo(before.value() + 1 + i);
+            }
+        });
     }
 
     @Test
     void appliesARetryOnceAndAnswersItTheSame() {
-        WriterId writer = new WriterId(
-                commit(LogRecord.sessionless(EntryKind.SESSION_OPEN, BatchSequencer.sessionOpenPayload(60_000)))
-                        .value());
-        LogRecord record = LogRecord.of(EntryKind.USER, writer, 1, 0, Bytes.utf8("once"));
-        AppendOutcome first = append(record).join();
-        assertThat(append(record).join()).isEqualTo(first).isInstanceOf(Committed.class);
-        assertThat(commit(record("behind")).value())
-                .isEqualTo(((Committed) first).lsn().value() + 1);
+        underOneLeader(epoch -> {
+            WriterId writer = openSession(epoch);
+            LogRecord record = LogRecord.of(EntryKind.USER, writer, 1, 0, Bytes.utf8("once"));
+            AppendOutcome first = append(epoch, record);
+            assertThat(append(epoch, record)).isEqualTo(first).isInstanceOf(Committed.class);
+            assertThat(commit(epoch, record("behind")).value())
+                    .isEqualTo(((Committed) first).lsn().value() + 1);
+        });
     }
 
     @Test
     void refusesTheRecordOfASessionThatIsNotOpen() {
-        assertRejected(
-                append(LogRecord.of(EntryKind.USER, new WriterId(Long.MAX_VALUE), 1, 0, Bytes.utf8("stray")))
-                        .join(),
-                RejectReason.SESSION_EXPIRED);
+        underOneLeader(epoch -> {
+            assertRejected(
+                    append(
+                            epoch,
+                            LogRecord.of(EntryKind.USER, new WriterId(Long.MAX_VALUE), 1, 0, Bytes.utf8("stray"))),
+                    RejectReason.SESSION_EXPIRED);
+        });
     }
 
     @Test
     void meetsEveryConcernWhileAllVotersAreUp() {
-        for (WriteConcern concern :
-                List.of(WriteConcern.ALL, WriteConcern.quorum(1), WriteConcern.quorum(hasOtherMembers() ? 2 : 1))) {
-            AppendOutcome outcome =
-                    leader().append(record("concern"), concern, TIMEOUT).join();
-            assertThat(outcome).as(concern.toString()).isInstanceOfSatisfying(Committed.class, committed -> assertThat(
-                            committed.missing())
-                    .isEmpty());
-        }
-        assertThat(leader().append(record("one"), WriteConcern.ONE, TIMEOUT).join())
-                .isInstanceOfAny(Committed.class, AppendOutcome.LeaderDurable.class);
+        underOneLeader(epoch -> {
+            for (WriteConcern concern :
+                    List.of(WriteConcern.ALL, WriteConcern.quorum(1), WriteConcern.quorum(hasOtherMembers() ? 2 : 1))) {
+                AppendOutcome outcome = append(epoch, record("concern"), concern);
+                assertThat(outcome)
+                        .as(concern.toString())
+                        .isInstanceOfSatisfying(Committed.class, committed -> assertThat(committed.missing())
+                                .isEmpty());
+            }
+            assertThat(append(epoch, record("one"), WriteConcern.ONE))
+                    .isInstanceOfAny(Committed.class, AppendOutcome.LeaderDurable.class);
+        });
     }
 
     @Test
     void aLinearizableBarrierOnEveryReplicaCoversWhatWasAcknowledgedBefore() {
-        for (int i = 0; i < 3; i++) {
-            Lsn lsn = commit(record("read me"));
-            for (ReplicatedLog replica : replicas()) {
-                assertThat(replica.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)
-                                .join())
-                        .isGreaterThanOrEqualTo(lsn);
-                assertThat(replica.readBarrier(new ReadConsistency.Session(lsn), TIMEOUT)
-                                .join())
-                        .isGreaterThanOrEqualTo(lsn);
+        underOneLeader(epoch -> {
+            for (int i = 0; i < 3; i++) {
+                Lsn lsn = commit(epoch, record("read me"));
+                for (ReplicatedLog replica : replicas()) {
+                    assertThat(epoch.join(replica.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)))
+                            .isGreaterThanOrEqualTo(lsn);
+                    assertThat(replica.readBarrier(new ReadConsistency.Session(lsn), TIMEOUT)
+                                    .join())
+                            .isGreaterThanOrEqualTo(lsn);
+                }
             }
-        }
+        });
     }
 
     @Test
@@ -191,59 +214,68 @@ public abstract class ReplicatedLogContract {
     @Test
     void aReplicaThatDoesNotLeadRefusesAppendsAndChangesOfMembers() {
         assumeTrue(hasOtherMembers());
-        leader();
-        ReplicatedLog follower = follower();
-        assertRejected(
-                follower.append(record("astray"), WriteConcern.MAJORITY, TIMEOUT)
-                        .join(),
-                RejectReason.NOT_LEADER);
-        assertThat(failure(follower.membership().remove(follower.status().self(), TIMEOUT)))
-                .isInstanceOf(MembershipException.class);
+        underOneLeader(epoch -> epoch.whileLeading(() -> {
+            ReplicatedLog follower = follower();
+            assertRejected(
+                    follower.append(record("astray"), WriteConcern.MAJORITY, TIMEOUT)
+                            .join(),
+                    RejectReason.NOT_LEADER);
+            assertThat(failure(follower.membership().remove(follower.status().self(), TIMEOUT)))
+                    .isInstanceOf(MembershipException.class);
+        }));
     }
 
     @Test
     void refusesWhatIsTooLarge() {
-        LogRecord large = LogRecord.sessionless(EntryKind.USER, Bytes.wrap(new byte[tooLarge()]));
-        assertRejected(append(large).join(), RejectReason.TOO_LARGE);
+        underOneLeader(epoch -> {
+            LogRecord large = LogRecord.sessionless(EntryKind.USER, Bytes.wrap(new byte[tooLarge()]));
+            assertRejected(append(epoch, large), RejectReason.TOO_LARGE);
+        });
     }
 
     @Test
     void everyReplicaKnowsTheSameLeaderAndMembers() {
-        leader();
-        commit(record("known"));
-        replicas().forEach(replica -> replica.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)
-                .join());
-        assertThat(replicas().stream().map(replica -> replica.status().leader()).collect(Collectors.toSet()))
-                .hasSize(1);
-        assertThat(replicas().stream()
-                        .map(replica -> Set.copyOf(replica.status().peers()))
-                        .collect(Collectors.toSet()))
-                .hasSize(1);
-        assertThat(replicas()).allMatch(replica -> replica.status().health().isEmpty());
+        underOneLeader(epoch -> {
+            commit(epoch, record("known"));
+            replicas().forEach(replica -> epoch.join(replica.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)));
+            epoch.whileLeading(() -> assertThat(replicas().stream()
+                            .map(replica -> replica.status().leader())
+                            .collect(Collectors.toSet()))
+                    .hasSize(1));
+            assertThat(replicas().stream()
+                            .map(replica -> Set.copyOf(replica.status().peers()))
+                            .collect(Collectors.toSet()))
+                    .hasSize(1);
+            assertThat(replicas()).allMatch(replica -> replica.status().health().isEmpty());
+        });
     }
 
     @Test
     void refusesAWitnessAtTheFirstFeatureLevel() {
         assumeTrue(hasOtherMembers());
-        Peer witness = new Peer(new PeerId(new NodeId("witness"), new Incarnation(1)), "127.0.0.1:9", Role.WITNESS);
-        assertThat(failure(leader().membership().put(witness, TIMEOUT)))
-                .isInstanceOf(MembershipException.class)
-                .hasMessageContaining("witness");
+        underOneLeader(epoch -> epoch.whileLeading(() -> {
+            Peer witness = new Peer(new PeerId(new NodeId("witness"), new Incarnation(1)), "127.0.0.1:9", Role.WITNESS);
+            assertThat(failure(epoch.leader().membership().put(witness, TIMEOUT)))
+                    .isInstanceOf(MembershipException.class)
+                    .hasMessageContaining("witness");
+        }));
     }
 
     @Test
     void handsLeadershipToAVoterAndToNobodyElse() {
         assumeTrue(hasOtherMembers());
-        ReplicatedLog leader = leader();
-        ReplicatedLog follower = follower();
-        leader.membership()
-                .transferLeadership(follower.status().self(), TIMEOUT)
-                .join();
-        assertThat(follower.status().leads()).isTrue();
+        underOneLeader(epoch -> {
+            ReplicatedLog follower = follower();
+            CompletableFuture<Void> transfer = epoch.leader()
+                    .membership()
+                    .transferLeadership(follower.status().self(), TIMEOUT);
+            assertThat(epoch.join(transfer.thenApply(done -> follower.status())).leads())
+                    .isTrue();
+        });
         PeerId nobody = new PeerId(new NodeId("nobody"), new Incarnation(1));
-        assertThat(failure(follower.membership().transferLeadership(nobody, TIMEOUT)))
+        assertThat(failure(leader().membership().transferLeadership(nobody, TIMEOUT)))
                 .isInstanceOf(MembershipException.class);
-        commit(record("led by another"));
+        underOneLeader(epoch -> commit(epoch, record("led by another")));
     }
 
     private static List<String> texts(LogSlice slice) {
@@ -257,156 +289,174 @@ public abstract class ReplicatedLogContract {
 
     @Test
     void readsBackByLsnWhatWasAppliedTheSameOnEveryReplicaAndHidesItsOwn() {
-        Lsn first = commit(record("tail first"));
-        WriterId writer = new WriterId(
-                commit(LogRecord.sessionless(EntryKind.SESSION_OPEN, BatchSequencer.sessionOpenPayload(60_000)))
-                        .value());
-        LogRecord retried = LogRecord.of(EntryKind.USER, writer, 1, 0, Bytes.utf8("tail retried"));
-        commit(retried);
-        commit(retried);
-        Lsn last = commit(record("tail last"));
-        Set<LogSlice> slices = new HashSet<>();
-        for (ReplicatedLog replica : replicas()) {
-            replica.readBarrier(new ReadConsistency.Session(last), TIMEOUT).join();
-            slices.add(tail(replica, first, SliceLimits.DEFAULT));
-        }
-        assertThat(slices).hasSize(1);
-        LogSlice slice = slices.iterator().next();
-        assertThat(texts(slice)).containsExactly("tail first", "tail retried", "tail last");
-        assertThat(slice.entries())
-                .extracting(entry -> entry.lsn().value())
-                .containsExactly(first.value(), first.value() + 2, last.value());
-        assertThat(slice.next()).isEqualTo(last.next());
+        underOneLeader(epoch -> {
+            Lsn first = commit(epoch, record("tail first"));
+            WriterId writer = openSession(epoch);
+            LogRecord retried = LogRecord.of(EntryKind.USER, writer, 1, 0, Bytes.utf8("tail retried"));
+            commit(epoch, retried);
+            commit(epoch, retried);
+            Lsn last = commit(epoch, record("tail last"));
+            Set<LogSlice> slices = new HashSet<>();
+            for (ReplicatedLog replica : replicas()) {
+                replica.readBarrier(new ReadConsistency.Session(last), TIMEOUT).join();
+                slices.add(tail(replica, first, SliceLimits.DEFAULT));
+            }
+            assertThat(slices).hasSize(1);
+            LogSlice slice = slices.iterator().next();
+            assertThat(texts(slice)).containsExactly("tail first", "tail retried", "tail last");
+            assertThat(slice.entries())
+                    .extracting(entry -> entry.lsn().value())
+                    .containsExactly(first.value(), first.value() + 2, last.value());
+            assertThat(slice.next()).isEqualTo(last.next());
+        });
     }
 
     @Test
     void aSliceIsBoundedAndSaysWhereToGoOn() {
-        Lsn first = commit(record("slice 1"));
-        commit(record("slice 2"));
-        Lsn last = commit(record("slice 3"));
-        LogSlice two = tail(leader(), first, new SliceLimits(2, 1 << 20));
-        assertThat(texts(two)).containsExactly("slice 1", "slice 2");
-        assertThat(two.next()).isEqualTo(last);
-        LogSlice small = tail(leader(), first.next(), new SliceLimits(10, 1));
-        assertThat(texts(small)).as("one, however large").containsExactly("slice 2");
-        assertThat(small.next()).isEqualTo(last);
-        assertThat(texts(tail(leader(), small.next(), SliceLimits.DEFAULT))).containsExactly("slice 3");
+        underOneLeader(epoch -> {
+            Lsn first = commit(epoch, record("slice 1"));
+            commit(epoch, record("slice 2"));
+            Lsn last = commit(epoch, record("slice 3"));
+            LogSlice two = tail(epoch.leader(), first, new SliceLimits(2, 1 << 20));
+            assertThat(texts(two)).containsExactly("slice 1", "slice 2");
+            assertThat(two.next()).isEqualTo(last);
+            LogSlice small = tail(epoch.leader(), first.next(), new SliceLimits(10, 1));
+            assertThat(texts(small)).as("one, however large").containsExactly("slice 2");
+            assertThat(small.next()).isEqualTo(last);
+            assertThat(texts(tail(epoch.leader(), small.next(), SliceLimits.DEFAULT)))
+                    .containsExactly("slice 3");
+        });
     }
 
     @Test
     void waitsForTheNextEntryAndAnswersWithNoneInTheEnd() {
-        Lsn next = commit(record("before the awaited one")).next();
-        LogSlice none = leader().tail(next, SliceLimits.DEFAULT, SHORT).join();
-        assertThat(none).isEqualTo(new LogSlice(List.of(), next));
-        CompletableFuture<LogSlice> awaited = leader().tail(next, SliceLimits.DEFAULT, TIMEOUT);
-        commit(LogRecord.sessionless(EntryKind.SESSION_OPEN, BatchSequencer.sessionOpenPayload(60_000)));
-        Lsn lsn = commit(record("awaited"));
-        assertThat(awaited.join().entries()).singleElement().satisfies(entry -> {
-            assertThat(entry.lsn()).isEqualTo(lsn);
-            assertThat(entry.payload().utf8()).isEqualTo("awaited");
+        underOneLeader(epoch -> {
+            Lsn next = commit(epoch, record("before the awaited one")).next();
+            LogSlice none =
+                    epoch.leader().tail(next, SliceLimits.DEFAULT, SHORT).join();
+            assertThat(none).isEqualTo(new LogSlice(List.of(), next));
+            CompletableFuture<LogSlice> awaited = epoch.leader().tail(next, SliceLimits.DEFAULT, TIMEOUT);
+            openSession(epoch);
+            Lsn lsn = commit(epoch, record("awaited"));
+            assertThat(awaited.join().entries()).singleElement().satisfies(entry -> {
+                assertThat(entry.lsn()).isEqualTo(lsn);
+                assertThat(entry.payload().utf8()).isEqualTo("awaited");
+            });
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> epoch.leader().tail(Lsn.ZERO, SliceLimits.DEFAULT, SHORT));
         });
-        assertThatIllegalArgumentException().isThrownBy(() -> leader().tail(Lsn.ZERO, SliceLimits.DEFAULT, SHORT));
     }
 
     @Test
     void boundedAndEventualBarriersKeepTheirPromisesOnEveryReplica() {
-        ReadConsistency now = new ReadConsistency.BoundedStaleness(Duration.ZERO);
-        ReadConsistency hour = new ReadConsistency.BoundedStaleness(Duration.ofHours(1));
-        for (ReplicatedLog replica : replicas()) {
-            Lsn seen = Lsn.ZERO;
-            for (int i = 0; i < 3; i++) {
-                Lsn lsn = commit(record("bounded"));
-                Lsn fresh = replica.readBarrier(now, TIMEOUT).join();
-                assertThat(fresh).as("all that was acknowledged before").isGreaterThanOrEqualTo(lsn);
-                Lsn bounded = replica.readBarrier(hour, TIMEOUT).join();
-                Lsn any = replica.readBarrier(ReadConsistency.EVENTUAL, TIMEOUT).join();
-                assertThat(List.of(seen, fresh, bounded, any)).isSorted();
-                seen = any;
+        underOneLeader(epoch -> {
+            ReadConsistency now = new ReadConsistency.BoundedStaleness(Duration.ZERO);
+            ReadConsistency hour = new ReadConsistency.BoundedStaleness(Duration.ofHours(1));
+            for (ReplicatedLog replica : replicas()) {
+                Lsn seen = Lsn.ZERO;
+                for (int i = 0; i < 3; i++) {
+                    Lsn lsn = commit(epoch, record("bounded"));
+                    Lsn fresh = epoch.join(replica.readBarrier(now, TIMEOUT));
+                    assertThat(fresh).as("all that was acknowledged before").isGreaterThanOrEqualTo(lsn);
+                    Lsn bounded = epoch.join(replica.readBarrier(hour, TIMEOUT));
+                    Lsn any = replica.readBarrier(ReadConsistency.EVENTUAL, TIMEOUT)
+                            .join();
+                    assertThat(List.of(seen, fresh, bounded, any)).isSorted();
+                    seen = any;
+                }
             }
-        }
+        });
     }
 
     @Test
     void anAppendWithoutTimeIsCommittedOrNotAndTheAnswerIsTrue() {
-        Lsn before = commit(record("before those without time"));
-        List<AppendOutcome> outcomes = new ArrayList<>();
-        for (int i = 0; i < 50; i++) {
-            outcomes.add(leader().append(record("hasty " + i), WriteConcern.MAJORITY, Duration.ofNanos(1 + 20_000L * i))
-                    .join());
-        }
-        commit(record("behind those without time"));
-        List<String> there = texts(tail(leader(), before.next(), SliceLimits.DEFAULT));
-        for (int i = 0; i < outcomes.size(); i++) {
-            if (outcomes.get(i) instanceof Rejected) {
-                assertRejected(outcomes.get(i), RejectReason.DEADLINE);
-                assertThat(there).doesNotContain("hasty " + i);
-            } else if (outcomes.get(i) instanceof Committed) {
-                assertThat(there).contains("hasty " + i);
+        underOneLeader(epoch -> {
+            Lsn before = commit(epoch, record("before those without time"));
+            List<AppendOutcome> outcomes = new ArrayList<>();
+            for (int i = 0; i < 50; i++) {
+                Duration timeout = Duration.ofNanos(1 + 20_000L * i);
+                outcomes.add(epoch.join(epoch.leader().append(record("hasty " + i), WriteConcern.MAJORITY, timeout)));
             }
-        }
-        assertRejected(outcomes.get(0), RejectReason.DEADLINE);
+            commit(epoch, record("behind those without time"));
+            List<String> there = texts(tail(epoch.leader(), before.next(), SliceLimits.DEFAULT));
+            for (int i = 0; i < outcomes.size(); i++) {
+                if (outcomes.get(i) instanceof Rejected) {
+                    assertRejected(outcomes.get(i), RejectReason.DEADLINE);
+                    assertThat(there).doesNotContain("hasty " + i);
+                } else if (outcomes.get(i) instanceof Committed) {
+                    assertThat(there).contains("hasty " + i);
+                }
+            }
+            assertRejected(outcomes.get(0), RejectReason.DEADLINE);
+        });
     }
 
     @Test
     void whatALeaderOfNobodyTookIsUndecidedByItsDeadlineAndItServesOldReadsOnly() {
         assumeTrue(hasOtherMembers());
-        ReplicatedLog alone = leaderOfNobody();
-        assertThat(alone.append(record("heard by nobody"), WriteConcern.MAJORITY, SHORT)
-                        .join())
-                .isInstanceOf(AppendOutcome.Indeterminate.class);
-        assertThat(failure(alone.readBarrier(ReadConsistency.LINEARIZABLE, SHORT)))
-                .isInstanceOf(ReadUnavailableException.class);
-        assertThat(alone.readBarrier(ReadConsistency.EVENTUAL, SHORT).join())
-                .isEqualTo(alone.status().applied());
+        LeaderEpoch.repeat(() -> {
+            ReplicatedLog alone = leaderOfNobody();
+            AppendOutcome outcome = alone.append(record("heard by nobody"), WriteConcern.MAJORITY, ENOUGH_TO_BE_LOGGED)
+                    .join();
+            assertThat(LeaderEpoch.unlessNotLeader(outcome)).isInstanceOf(AppendOutcome.Indeterminate.class);
+            assertThat(failure(alone.readBarrier(ReadConsistency.LINEARIZABLE, SHORT)))
+                    .isInstanceOf(ReadUnavailableException.class);
+            assertThat(alone.readBarrier(ReadConsistency.EVENTUAL, SHORT).join())
+                    .isEqualTo(alone.status().applied());
+        });
     }
 
     @Test
     void addsAndRemovesMembersAndEveryCallMayBeRepeated() {
         assumeTrue(hasOtherMembers());
-        ReplicatedLog log = closeable();
-        Peer founder = log.status().peers().get(0);
-        Peer newcomer = newcomer(log);
-        for (int i = 0; i < 2; i++) {
-            log.membership().put(newcomer, TIMEOUT).join();
-            assertThat(log.status().peers()).containsExactlyInAnyOrder(founder, newcomer);
-        }
-        assertThat(log.append(record("by two"), WriteConcern.ALL, TIMEOUT).join())
-                .isInstanceOfSatisfying(
-                        Committed.class, all -> assertThat(all.missing()).isEmpty());
-        for (int i = 0; i < 2; i++) {
-            log.membership().remove(newcomer.id(), TIMEOUT).join();
-            assertThat(log.status().peers()).containsExactly(founder);
-        }
-        assertThat(failure(log.membership().remove(founder.id(), TIMEOUT))).isInstanceOf(MembershipException.class);
-        assertThat(log.append(record("by one"), WriteConcern.MAJORITY, TIMEOUT).join())
-                .isInstanceOf(Committed.class);
+        LeaderEpoch.repeat(() -> {
+            ReplicatedLog log = closeable();
+            LeaderEpoch epoch = new LeaderEpoch(log);
+            Peer founder = log.status().peers().get(0);
+            Peer newcomer = newcomer(log);
+            for (int i = 0; i < 2; i++) {
+                epoch.join(log.membership().put(newcomer, TIMEOUT));
+                assertThat(log.status().peers()).containsExactlyInAnyOrder(founder, newcomer);
+            }
+            assertThat(append(epoch, record("by two"), WriteConcern.ALL))
+                    .isInstanceOfSatisfying(
+                            Committed.class, all -> assertThat(all.missing()).isEmpty());
+            for (int i = 0; i < 2; i++) {
+                epoch.join(log.membership().remove(newcomer.id(), TIMEOUT));
+                assertThat(log.status().peers()).containsExactly(founder);
+            }
+            assertThat(failure(log.membership().remove(founder.id(), TIMEOUT))).isInstanceOf(MembershipException.class);
+            assertThat(append(epoch, record("by one"))).isInstanceOf(Committed.class);
+        });
     }
 
     @Test
     void keepsEverythingOverARestartAndGoesOnBehindIt() {
-        ReplicatedLog log = closeable();
-        List<Lsn> lsns = new ArrayList<>();
-        for (int i = 0; i < 5; i++) {
-            lsns.add(((Committed) log.append(record("kept " + i), WriteConcern.MAJORITY, TIMEOUT)
-                            .join())
-                    .lsn());
-        }
-        ReplicatedLog again = reopened(log);
-        AppendOutcome next =
-                again.append(record("kept 5"), WriteConcern.MAJORITY, TIMEOUT).join();
-        lsns.add(((Committed) next).lsn());
-        LogSlice slice = tail(again, lsns.get(0), SliceLimits.DEFAULT);
-        assertThat(texts(slice)).containsExactly("kept 0", "kept 1", "kept 2", "kept 3", "kept 4", "kept 5");
-        assertThat(slice.entries()).extracting(LogEntry::lsn).isEqualTo(lsns);
+        LeaderEpoch.repeat(() -> {
+            ReplicatedLog log = closeable();
+            LeaderEpoch epoch = new LeaderEpoch(log);
+            List<Lsn> lsns = new ArrayList<>();
+            for (int i = 0; i < 5; i++) {
+                lsns.add(commit(epoch, record("kept " + i)));
+            }
+            ReplicatedLog again = reopened(log);
+            lsns.add(commit(new LeaderEpoch(again), record("kept 5")));
+            LogSlice slice = tail(again, lsns.get(0), SliceLimits.DEFAULT);
+            assertThat(texts(slice)).containsExactly("kept 0", "kept 1", "kept 2", "kept 3", "kept 4", "kept 5");
+            assertThat(slice.entries()).extracting(LogEntry::lsn).isEqualTo(lsns);
+        });
     }
 
     @Test
     void answersEverythingAfterItWasClosed() {
-        ReplicatedLog log = closeable();
-        assertThat(log.append(record("last"), WriteConcern.MAJORITY, TIMEOUT).join())
-                .isInstanceOf(Committed.class);
-        log.close();
-        assertThat(log.append(record("too late"), WriteConcern.MAJORITY, SHORT).join())
-                .isInstanceOf(Rejected.class);
+        LeaderEpoch.repeat(() -> {
+            ReplicatedLog log = closeable();
+            LeaderEpoch epoch = new LeaderEpoch(log);
+            assertThat(append(epoch, record("last"))).isInstanceOf(Committed.class);
+            log.close();
+            assertThat(log.append(record("too late"), WriteConcern.MAJORITY, SHORT)
+                            .join())
+                    .isInstanceOf(Rejected.class);
+        });
     }
 }
