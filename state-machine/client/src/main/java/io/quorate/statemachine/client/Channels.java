@@ -4,6 +4,8 @@ import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.net.TokenHeader;
 import io.quorate.statemachine.net.frames.FrameDialer;
+import io.quorate.statemachine.net.silence.ConnectionUse;
+import io.quorate.statemachine.net.silence.WatchedChannels;
 import io.quorate.statemachine.tls.FileKeyManager;
 import io.quorate.statemachine.tls.FileTrustManager;
 import java.util.List;
@@ -62,18 +64,19 @@ final class Channels {
         }
     }
 
-    ManagedChannel open(String address) {
+    /** @param onProgress runs on the event loop while bytes move to or from the node, also within a message */
+    ManagedChannel open(String address, Runnable onProgress) {
         NettyChannelBuilder builder = NodeAddress.parse(address)
                 .channel()
                 .eventLoopGroup(loop)
                 .channelType(NettyUtils.getSocketChannelClass(loop.parent()))
                 .directExecutor()
-                .intercept(new FrameDialer(loop, tls, MAX_RESPONSE_BYTES))
+                .intercept(new FrameDialer(loop, tls, MAX_RESPONSE_BYTES, onProgress))
                 .intercept(interceptors.apply(address))
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .disableRetry();
-        tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
+        WatchedChannels.watch(builder, tls, ConnectionUse.CLIENT, onProgress);
         TokenHeader.attach(builder, token, tls.isPresent());
         return builder.build();
     }

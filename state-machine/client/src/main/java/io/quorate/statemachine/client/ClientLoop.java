@@ -211,7 +211,7 @@ final class ClientLoop {
         if (known != null) {
             return known;
         }
-        NodeConnection connection = new NodeConnection(this, address, channels.open(address), now);
+        NodeConnection connection = new NodeConnection(this, address, channels, now);
         connections.put(address, connection);
         connection.start();
         mustFlush(connection);

@@ -55,14 +55,21 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
     private boolean finished;
     private boolean closed;
 
-    NodeConnection(ClientLoop loop, String address, ManagedChannel channel, long now) {
+    NodeConnection(ClientLoop loop, String address, Channels channels, long now) {
         this.loop = loop;
         this.address = address;
-        this.channel = channel;
         this.liveness = new Liveness(loop.config().connectTimeout().toNanos(), now);
+        this.channel = channels.open(address, this::progressed);
         this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
         gathered.add(new ClientRequest.Hello(
                 ClientRequest.Hello.FENCES, loop.binding().cluster()));
+    }
+
+    /** On a slow link, a ping or its answer waits behind large messages. */
+    private void progressed() {
+        if (isUp()) {
+            liveness.heard(System.nanoTime());
+        }
     }
 
     void start() {

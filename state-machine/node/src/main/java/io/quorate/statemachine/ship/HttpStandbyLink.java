@@ -10,6 +10,7 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
@@ -24,22 +25,22 @@ import javax.net.ssl.SSLParameters;
 /** {@link StandbyLink} by requests to the port on which a node serves its pages: one after the other, since HTTP keeps no order. */
 final class HttpStandbyLink implements StandbyLink {
     private static final Duration CONNECT = Duration.ofSeconds(5);
-    private static final Duration ANSWER = Duration.ofSeconds(15);
+
     private static final int QUOTED_BYTES = 300;
     /** Of one request; more receivers than these do not take turns by chance. */
     private static final int MOST_INTRODUCTIONS = 2;
 
     private final URI uri;
     private final HttpShipping how;
-    private final HttpClient client;
+    private final HttpConnections connections;
     private CompletableFuture<ShipAnswer> last = CompletableFuture.completedFuture(null);
     /** Token of who answered last. The first request of a link, which learns it, is a short one. */
     private volatile String receiver = ShipSeal.UNKNOWN_RECEIVER;
 
-    private HttpStandbyLink(String address, HttpShipping how, HttpClient client) {
+    private HttpStandbyLink(String address, HttpShipping how, HttpConnections connections) {
         this.uri = URI.create(address + HttpShipping.PATH);
         this.how = how;
-        this.client = client;
+        this.connections = connections;
     }
 
     /** Makes links to {@code http://host:port} or with {@code https}. They share one client, which has threads and cannot be closed. */
@@ -48,8 +49,8 @@ final class HttpStandbyLink implements StandbyLink {
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT);
         how.tls().ifPresent(builder::sslContext);
         builder.sslParameters(new SSLParameters(null, new String[] {TlsFiles.PROTOCOL}));
-        HttpClient client = builder.build();
-        return address -> new HttpStandbyLink(address, how, client);
+        HttpConnections connections = new HttpConnections(builder::build, System::nanoTime);
+        return address -> new HttpStandbyLink(address, how, connections);
     }
 
     @Override
@@ -61,15 +62,20 @@ final class HttpStandbyLink implements StandbyLink {
 
     private CompletableFuture<ShipAnswer> post(byte[] body, int introductions) {
         HttpRequest.Builder post = HttpRequest.newBuilder(uri)
-                .timeout(ANSWER.plus(ShipWindow.transferTime(body.length)))
+                .timeout(connections.answerTimeout().plus(ShipWindow.transferTime(body.length)))
                 .header("Content-Type", HttpShipping.BYTES)
                 .header("Accept", HttpShipping.BYTES)
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body));
         Map<String, String> seal = how.seal().seal(body, receiver);
         seal.forEach(post::header);
         String nonce = seal.get(ShipSeal.NONCE);
+        HttpClient client = connections.client();
         return client.sendAsync(post.build(), head -> new BoundedBody())
                 .exceptionally(failure -> {
+                    if (failure.getCause() instanceof HttpTimeoutException late
+                            && !(late instanceof HttpConnectTimeoutException)) {
+                        connections.timedOut(client);
+                    }
                     throw new StandbyLostException(uri + ": " + rootOf(failure) + advice(failure), failure);
                 })
                 .thenCompose(response -> {

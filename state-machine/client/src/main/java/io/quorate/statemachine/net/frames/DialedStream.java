@@ -51,12 +51,15 @@ final class DialedStream<Q, A> extends FrameStream<A, Q> {
         }
     }
 
+    /** With a node that does not know PING, the stream stays on gRPC, where silence is noticed. */
     private synchronized void accepted(FrameSocket connected, byte kind, byte[] content) {
-        if (sendingEnded || kind != FrameSocket.ACCEPT) {
+        boolean knowsPing = content.length > 0 && content[0] == FrameSocket.KNOWS_PING;
+        if (sendingEnded || kind != FrameSocket.ACCEPT || !knowsPing) {
             connected.close();
         } else {
             attach(connected);
             startSending();
+            dialer.watch(connected);
         }
     }
 

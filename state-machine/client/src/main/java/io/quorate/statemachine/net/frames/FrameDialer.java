@@ -1,5 +1,6 @@
 package io.quorate.statemachine.net.frames;
 
+import io.quorate.statemachine.net.silence.ConnectionUse;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -29,16 +30,38 @@ public final class FrameDialer implements ClientInterceptor {
     private final Function<NioSocketChannel, Optional<EventLoop>> loops;
     private final Optional<SslContext> tls;
     private final int maxMessageBytes;
+    private final ConnectionUse use;
+    private final Runnable onProgress;
 
-    /** @param loop a NIO event loop, which calls the listeners of the streams that have moved */
-    public FrameDialer(EventLoop loop, Optional<SslContext> tls, int maxMessageBytes) {
-        this(channel -> Optional.of(loop), tls, maxMessageBytes);
+    /**
+     * Creates a client's dialer.
+     *
+     * @param loop a NIO event loop, which calls the listeners of the streams that have moved
+     * @param onProgress runs on that loop while bytes move on a socket
+     */
+    public FrameDialer(EventLoop loop, Optional<SslContext> tls, int maxMessageBytes, Runnable onProgress) {
+        this(channel -> Optional.of(loop), tls, maxMessageBytes, ConnectionUse.CLIENT, onProgress);
     }
 
     FrameDialer(Function<NioSocketChannel, Optional<EventLoop>> loops, Optional<SslContext> tls, int maxMessageBytes) {
+        this(loops, tls, maxMessageBytes, ConnectionUse.CALLS, () -> {});
+    }
+
+    private FrameDialer(
+            Function<NioSocketChannel, Optional<EventLoop>> loops,
+            Optional<SslContext> tls,
+            int maxMessageBytes,
+            ConnectionUse use,
+            Runnable onProgress) {
+        this.use = use;
+        this.onProgress = onProgress;
         this.loops = loops;
         this.tls = tls;
         this.maxMessageBytes = maxMessageBytes;
+    }
+
+    void watch(FrameSocket socket) {
+        socket.watch(use, onProgress);
     }
 
     int maxMessageBytes() {

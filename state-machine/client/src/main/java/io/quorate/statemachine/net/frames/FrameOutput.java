@@ -33,6 +33,8 @@ final class FrameOutput {
     /** Bytes that are gathered or with Netty. Nothing may overtake them. */
     private volatile long unsentBytes;
 
+    private long givenBytes;
+
     /** @param onReady runs on the event loop when {@link #isReady} has become true again */
     FrameOutput(NioSocketChannel channel, boolean plaintext, Runnable onReady) {
         this.channel = channel;
@@ -45,12 +47,17 @@ final class FrameOutput {
         return unsentBytes < READY_BYTES;
     }
 
+    synchronized long givenBytes() {
+        return givenBytes;
+    }
+
     synchronized void send(byte kind, InputStream content) {
         if (!socket.isOpen()) {
             return;
         }
         boolean idle = plaintext && unsentBytes == 0 && System.nanoTime() - wroteNanos >= BURST_NANOS;
         int length = gathered.add(kind, content);
+        givenBytes += length;
         if (idle && length <= DIRECT_BYTES) {
             length -= writeGathered();
         }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.net.frames;
 
+import io.quorate.statemachine.net.silence.ReportingPort;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.Certificate;
 import java.util.Map;
@@ -44,7 +45,7 @@ public final class FramePort implements AutoCloseable {
     private final Map<String, Delivery> methods = new ConcurrentHashMap<>();
     private final Map<String, ServedStream<?, ?>> tickets = new ConcurrentHashMap<>();
 
-    /** @param enabled false to leave servers and calls as they are */
+    /** @param enabled false to keep all streams on gRPC */
     public FramePort(boolean enabled, Optional<Contexts> tls) {
         this.enabled = enabled;
         this.tls = tls;
@@ -72,17 +73,20 @@ public final class FramePort implements AutoCloseable {
 
     /** Takes over a server's port. Call this last: an interceptor that is added later would not see the messages in frames. */
     public NettyServerBuilder install(NettyServerBuilder server, int maxMessageBytes) {
-        if (!enabled) {
-            return server;
-        }
-        return server.bossEventLoopGroup(threads.shared())
+        server.bossEventLoopGroup(threads.shared())
                 .workerEventLoopGroup(threads.shared())
                 .channelFactory(() -> {
                     NioServerSocketChannel port = new NioServerSocketChannel();
-                    port.pipeline().addLast(new PortSplitter(this::accept));
+                    if (enabled) {
+                        port.pipeline().addLast(new PortSplitter(this::accept));
+                    }
+                    port.pipeline().addLast(new ReportingPort());
                     return port;
-                })
-                .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                });
+        if (!enabled) {
+            return server;
+        }
+        return server.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(2, TimeUnit.HOURS)
                 .intercept(new ServerInterceptor() {
                     @Override

@@ -1,5 +1,9 @@
 package io.quorate.statemachine.net.frames;
 
+import io.quorate.statemachine.net.silence.ConnectionUse;
+import io.quorate.statemachine.net.silence.ProgressReports;
+import io.quorate.statemachine.net.silence.SilenceWatch;
+import io.quorate.statemachine.net.silence.Wire;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -16,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One connection of frames. Any thread may send; everything else belongs to its event loop. */
-final class FrameSocket extends ChannelInboundHandlerAdapter {
+final class FrameSocket extends ChannelInboundHandlerAdapter implements Wire {
     /** The first byte of a connection. Neither HTTP nor TLS begins with it. */
     static final byte PREFACE = (byte) 0xF1;
 
@@ -25,6 +29,12 @@ final class FrameSocket extends ChannelInboundHandlerAdapter {
     static final byte ACCEPT = 2;
     static final byte START = 3;
     static final byte END = 4;
+
+    /** A caller's probe, or a node's progress report. */
+    static final byte PING = 5;
+
+    /** The content of an ACCEPT from a node that knows PING. */
+    static final byte KNOWS_PING = 1;
 
     static final int HEADER_BYTES = 5;
     static final Metadata.Key<String> VERSION_HEADER =
@@ -56,6 +66,9 @@ final class FrameSocket extends ChannelInboundHandlerAdapter {
     private int filled;
     private boolean discarding;
 
+    /** The node's end reports progress once the caller's first PING has shown that it knows them. */
+    private boolean awaitsFirstPing = true;
+
     /** @param channel registered and connected, with its preface already sent or read */
     FrameSocket(NioSocketChannel channel, Optional<SslHandler> tls, Handshake handshake) {
         this.channel = channel;
@@ -76,6 +89,33 @@ final class FrameSocket extends ChannelInboundHandlerAdapter {
 
     void send(byte kind, byte... bytes) {
         output.send(kind, new ByteArrayInputStream(bytes));
+    }
+
+    @Override
+    public long writtenBytes() {
+        return output.givenBytes();
+    }
+
+    @Override
+    public void signal() {
+        send(PING);
+    }
+
+    /** Makes the caller's end close this socket when it falls silent. */
+    void watch(ConnectionUse use, Runnable onProgress) {
+        SilenceWatch watch = new SilenceWatch(use, this, onProgress);
+        watch.peerReportsProgress();
+        channel.pipeline().addFirst(watch);
+        awaitsFirstPing = false;
+        signal();
+    }
+
+    private void pinged() {
+        if (awaitsFirstPing) {
+            awaitsFirstPing = false;
+            channel.pipeline().addFirst(new ProgressReports(this));
+            signal();
+        }
     }
 
     void attach(FrameStream<?, ?> owner) {
@@ -126,6 +166,8 @@ final class FrameSocket extends ChannelInboundHandlerAdapter {
                 discarding = true;
                 handshakeTimeout.cancel(false);
                 handshake.received(this, header.get(0), whole);
+            } else if (header.get(0) == PING) {
+                pinged();
             } else {
                 stream.received(header.get(0), whole);
             }

@@ -86,7 +86,7 @@ final class ServedStream<Q, A> extends FrameStream<Q, A> {
             connected.close();
         } else {
             attach(connected);
-            connected.send(FrameSocket.ACCEPT);
+            connected.send(FrameSocket.ACCEPT, FrameSocket.KNOWS_PING);
         }
     }
 

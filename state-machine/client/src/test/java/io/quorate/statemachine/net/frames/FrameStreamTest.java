@@ -291,7 +291,7 @@ class FrameStreamTest {
     private Socket redeemTicket() throws Exception {
         Socket socket =
                 socket("f1 01 00000024" + HexFormat.of().formatHex(ticket.get().getBytes(StandardCharsets.US_ASCII)));
-        expect(socket, "02 00000000");
+        expect(socket, "02 00000001 01");
         return socket;
     }
 

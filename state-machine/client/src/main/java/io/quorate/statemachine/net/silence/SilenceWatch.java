@@ -1,0 +1,109 @@
+package io.quorate.statemachine.net.silence;
+
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelDuplexHandler;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelPromise;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes a connection that this process has opened when {@link Silence} finds it dead. It comes first in the pipeline, so that it sees
+ * parts of messages too. The connection's event loop owns it.
+ */
+public final class SilenceWatch extends ChannelDuplexHandler {
+    private static final Logger log = LoggerFactory.getLogger(SilenceWatch.class);
+
+    private final Silence silence;
+    private final Wire wire;
+    private final Runnable onProgress;
+    private SocketAddress remote;
+    private Future<?> checks = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Boolean> trial = CompletableFuture.completedFuture(false);
+    private boolean progressed;
+
+    /** @param onProgress runs after each check that found bytes moving, other than those of probes */
+    public SilenceWatch(ConnectionUse use, Wire wire, Runnable onProgress) {
+        this.silence = new Silence(use);
+        this.wire = wire;
+        this.onProgress = onProgress;
+    }
+
+    /** Notes that the other end sends {@link ProgressReports}, so that a large message no longer excuses a long silence. */
+    public void peerReportsProgress() {
+        silence.peerReportsProgress();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        if (context.channel().isActive()) {
+            start(context, context.channel().remoteAddress());
+        }
+    }
+
+    @Override
+    public void connect(ChannelHandlerContext context, SocketAddress to, SocketAddress from, ChannelPromise promise) {
+        start(context, to);
+        context.connect(to, from, promise);
+    }
+
+    private void start(ChannelHandlerContext context, SocketAddress address) {
+        remote = address;
+        checks = context.executor()
+                .scheduleWithFixedDelay(
+                        () -> check(context), Silence.CHECK_MILLIS, Silence.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        context.channel().closeFuture().addListener(closed -> {
+            checks.cancel(false);
+            trial.cancel(false);
+        });
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        progressed |= silence.read(wire.writtenBytes());
+        abandonTrial();
+        context.fireChannelRead(message);
+    }
+
+    private void abandonTrial() {
+        if (!trial.isDone()) {
+            trial.cancel(false);
+        }
+    }
+
+    private void check(ChannelHandlerContext context) {
+        if (!context.channel().config().isAutoRead()) { // This end does not listen at present.
+            silence.restart();
+            abandonTrial();
+            return;
+        }
+        Silence.Step step = silence.check(wire.writtenBytes());
+        if (step == Silence.Step.PROBE) {
+            wire.signal();
+        } else if (step == Silence.Step.START_TRIAL) {
+            trial = TrialConnection.open(context.channel(), remote);
+            trial.thenAccept(silence::trialEnded);
+        } else if (step == Silence.Step.CLOSE) {
+            close(context);
+        }
+        if (progressed) {
+            progressed = false;
+            onProgress.run();
+        }
+    }
+
+    /** An orderly close would wait for the other end, and the kernel would go on resending what is unsent. */
+    private void close(ChannelHandlerContext context) {
+        if (context.channel().isActive()) {
+            log.info("closing the connection to {}, which has fallen silent", remote);
+            context.channel().config().setOption(ChannelOption.SO_LINGER, 0);
+        }
+        context.fireExceptionCaught(new IOException("the connection has fallen silent"));
+        context.close();
+    }
+}
