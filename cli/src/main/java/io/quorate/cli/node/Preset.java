@@ -10,13 +10,16 @@ import java.util.stream.Collectors;
 
 /** A set of timings and sizes that fit each other. */
 public enum Preset {
-    /** Few shards on a local network: failover within half a second. */
+    /** Few shards on a local network: a killed leader is replaced within half a second, and a silent one after two. */
     LAN("lan", RatisSettings.lan(), 32L << 20),
     /** A hundred shards in a process: small buffers; a leader that falls silent is missed after one to two seconds. */
     MANY_SHARDS("many-shards", RatisSettings.manyShards(), 4L << 20);
 
     /** What a Raft entry has around the records in it. */
     private static final int AROUND = 64 << 10;
+
+    /** A quarter of the time from which the default timeouts derive heartbeats and retries. */
+    private static final int LAN_SEND_DELAY_MILLIS = 37;
 
     private final String text;
     private final RatisSettings raft;
@@ -60,7 +63,8 @@ public enum Preset {
     }
 
     Duration mostSendDelay() {
-        return Duration.ofMillis(raft.electionTimeoutMin().toMillis() / 4);
+        return Duration.ofMillis(
+                this == LAN ? LAN_SEND_DELAY_MILLIS : raft.electionTimeoutMin().toMillis() / 4);
     }
 
     /** Settings of Raft that take what the limits promise. */

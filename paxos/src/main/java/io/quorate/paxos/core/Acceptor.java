@@ -255,7 +255,7 @@ final class Acceptor {
         if (hasUnsavedCommit()
                 && (log.committed() - savedCommitted >= settings.maxOpenSlots()
                         || log.committedWeight() - savedWeight >= settings.windowBytes()
-                        || context.elapsed(committedAt, settings.electionTimeoutMillis()))) {
+                        || context.elapsed(committedAt, settings.paceMillis()))) {
             save();
         }
     }

@@ -84,7 +84,7 @@ final class Canvass {
     void await(PeerId candidate) {
         restart(0);
         awaited = candidate;
-        awaitedUntil = context.now + 2 * context.settings.electionTimeoutMillis();
+        awaitedUntil = context.now + 2 * context.settings.paceMillis();
     }
 
     void stopAwaiting(PeerId peer) {

@@ -54,7 +54,7 @@ final class CatchUp {
         }
         if (asking && askedAfter == log.committed()) {
             boolean isGone = !peer.equals(source) && !context.reaches(source);
-            if (!isGone && !context.elapsed(askedAt, context.settings.electionTimeoutMillis())) {
+            if (!isGone && !context.elapsed(askedAt, context.settings.paceMillis())) {
                 return;
             }
             failures = isGone ? 0 : failures + 1;

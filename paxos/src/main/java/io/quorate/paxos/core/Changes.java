@@ -175,7 +175,7 @@ final class Changes {
     private boolean isTargetLost() {
         long grace = request.stage == Stage.CATCHING_UP ? UNREACHABLE_TIMEOUTS : 0;
         return !context.reaches(request.subject)
-                && context.elapsed(request.startedAt, grace * context.settings.electionTimeoutMillis());
+                && context.elapsed(request.startedAt, grace * context.settings.paceMillis());
     }
 
     /** A change may have minutes for its catch-up, and a peer that died must not block all other changes for that long. */

@@ -46,7 +46,7 @@ final class CheckpointTransfer {
 
     /** A halted replica asks the other members in turn for a checkpoint that covers the entry it refused. */
     void healIfDue() {
-        if (!wantsHealing() || !context.elapsed(endedAt, HEALING_PAUSE * context.settings.electionTimeoutMillis())) {
+        if (!wantsHealing() || !context.elapsed(endedAt, HEALING_PAUSE * context.settings.paceMillis())) {
             return;
         }
         List<PeerId> others = context.others(log.configuration());

@@ -74,7 +74,7 @@ final class Following {
 
     /** Another member has lost the leader. That is a reason to check on it, unless it has just been heard. */
     void doubtIfSilent() {
-        if (context.elapsed(heardAt, context.settings.electionTimeoutMillis())) {
+        if (context.elapsed(heardAt, context.settings.paceMillis())) {
             doubt();
         }
     }
@@ -92,7 +92,7 @@ final class Following {
 
     /** Returns true if the leader has left this follower's questions unanswered. */
     boolean hasTimedOut() {
-        return isWaiting() && context.elapsed(heardAt, 2 * context.settings.electionTimeoutMillis());
+        return isWaiting() && context.elapsed(heardAt, context.settings.unansweredMillis());
     }
 
     private boolean isWaiting() {

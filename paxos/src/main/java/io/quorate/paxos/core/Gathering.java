@@ -68,7 +68,7 @@ final class Gathering {
         if (rounds == 1 && unanswered.isEmpty()) {
             return true;
         }
-        long pause = unanswered.isEmpty() ? context.settings.retryMillis() : context.settings.electionTimeoutMillis();
+        long pause = unanswered.isEmpty() ? context.settings.retryMillis() : context.settings.paceMillis();
         return context.elapsed(askedAt, pause * Math.max(1, rounds - 1));
     }
 

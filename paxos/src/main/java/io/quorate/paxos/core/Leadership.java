@@ -166,8 +166,7 @@ final class Leadership {
             return;
         }
         boolean lostQuorum = !log.slot(committed + 1).shares.isEmpty() && !hasCodedQuorum();
-        if (!lostQuorum
-                && !context.elapsed(Math.max(progressAt, fellBackAt), context.settings.electionTimeoutMillis())) {
+        if (!lostQuorum && !context.elapsed(Math.max(progressAt, fellBackAt), context.settings.paceMillis())) {
             return;
         }
         fellBackAt = context.now;
@@ -214,7 +213,7 @@ final class Leadership {
     }
 
     boolean hasLostMajority() {
-        return !reachesMajority && context.elapsed(majorityLostAt, context.settings.electionTimeoutMillis());
+        return !reachesMajority && context.elapsed(majorityLostAt, context.settings.paceMillis());
     }
 
     boolean isStalled() {

@@ -5,7 +5,8 @@ import io.quorate.topology.parity.StripeCodec;
 /**
  * The limits and timeouts of a replica. All members must use the same {@code dataShares}; the others may differ.
  *
- * @param electionTimeoutMillis how long a leader may be silent, or without a majority
+ * @param electionTimeoutMillis how long another node may be silent
+ * @param paceMillis the time from which ticks, retries and other waits are derived, such as a leader's wait for a lost majority
  * @param stallTimeoutMillis how long a leader waits for its disk or for a commit before it steps down, and a candidate for its promises
  * @param maxOpenSlots how many slots may be proposed but not committed
  * @param windowBytes bounds each of: open slots, chosen slots kept in memory, and deliveries that are not applied; one entry may exceed it
@@ -16,6 +17,7 @@ import io.quorate.topology.parity.StripeCodec;
  */
 public record PaxosSettings(
         long electionTimeoutMillis,
+        long paceMillis,
         long stallTimeoutMillis,
         int maxOpenSlots,
         int windowBytes,
@@ -24,7 +26,8 @@ public record PaxosSettings(
         int codingThresholdBytes,
         long sendDelayMillis) {
     public PaxosSettings {
-        atLeast("electionTimeoutMillis", electionTimeoutMillis, 10);
+        atLeast("electionTimeoutMillis", electionTimeoutMillis, Math.max(10, paceMillis));
+        atLeast("paceMillis", paceMillis, 10);
         atLeast("stallTimeoutMillis", stallTimeoutMillis, electionTimeoutMillis);
         atLeast("maxOpenSlots", maxOpenSlots, 1);
         atLeast("windowBytes", windowBytes, 1);
@@ -36,16 +39,22 @@ public record PaxosSettings(
         }
     }
 
-    /** Returns the defaults for an election timeout, without coding or delayed sending. */
+    /** Returns the defaults for an election timeout that is also the pace, without coding or delayed sending. */
     public static PaxosSettings of(long electionTimeoutMillis) {
-        long stall = Math.max(5_000, 10 * electionTimeoutMillis);
-        return new PaxosSettings(electionTimeoutMillis, stall, 256, 32 << 20, 1 << 20, 0, 64 << 10, 0);
+        return of(electionTimeoutMillis, electionTimeoutMillis);
+    }
+
+    /** Returns the defaults for an election timeout and a pace, without coding or delayed sending. */
+    public static PaxosSettings of(long electionTimeoutMillis, long paceMillis) {
+        long stall = Math.max(Math.max(5_000, electionTimeoutMillis), 10 * paceMillis);
+        return new PaxosSettings(electionTimeoutMillis, paceMillis, stall, 256, 32 << 20, 1 << 20, 0, 64 << 10, 0);
     }
 
     /** Returns these settings with coding. */
     public PaxosSettings withCoding(int shares, int thresholdBytes) {
         return new PaxosSettings(
                 electionTimeoutMillis,
+                paceMillis,
                 stallTimeoutMillis,
                 maxOpenSlots,
                 windowBytes,
@@ -74,12 +83,17 @@ public record PaxosSettings(
 
     /** Returns how often to tick {@link PeerLiveness} and every replica that is not idle. */
     public long tickMillis() {
-        return electionTimeoutMillis / 10;
+        return paceMillis / 10;
     }
 
     /** Returns how long a replica waits for an answer before it asks again. */
     long retryMillis() {
-        return electionTimeoutMillis / 3;
+        return paceMillis / 3;
+    }
+
+    /** Returns how long a follower's questions to its leader may stay unanswered. */
+    long unansweredMillis() {
+        return Math.max(electionTimeoutMillis, 2 * paceMillis);
     }
 
     private static void atLeast(String name, long value, long least) {

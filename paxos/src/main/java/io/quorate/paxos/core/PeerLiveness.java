@@ -22,6 +22,9 @@ public final class PeerLiveness {
 
     private static final int PINGS_PER_TIMEOUT = 4;
 
+    /** A pause may begin just before a ping, so the interval counts against the timeout. */
+    private static final int MAX_PING_MILLIS = 250;
+
     private static final class Link {
         boolean watched;
         boolean heard;
@@ -128,7 +131,7 @@ public final class PeerLiveness {
         });
         links.values().removeIf(link -> !link.watched && !link.heard);
         if (now >= nextPingAt) {
-            nextPingAt = now + timeoutMillis / PINGS_PER_TIMEOUT;
+            nextPingAt = now + Math.min(MAX_PING_MILLIS, timeoutMillis / PINGS_PER_TIMEOUT);
             links.forEach((peer, link) -> {
                 if (link.watched || now < link.wantedUntil) {
                     ping(peer, link);

@@ -90,11 +90,11 @@ final class Replication {
         return follower.next >= floor() && context.reaches(follower.id);
     }
 
-    /** Returns false if a follower is unreachable, or lags and has written nothing for two election timeouts. */
+    /** Returns false if a follower is unreachable, or lags and has written nothing for twice the pace. */
     boolean keepsUp(Follower follower) {
         return context.reaches(follower.id)
                 && (follower.durable >= last
-                        || !context.elapsed(follower.advancedAt, 2 * context.settings.electionTimeoutMillis()));
+                        || !context.elapsed(follower.advancedAt, 2 * context.settings.paceMillis()));
     }
 
     void pushAll() {

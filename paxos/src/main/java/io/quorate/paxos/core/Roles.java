@@ -347,7 +347,7 @@ final class Roles {
             return;
         }
         if (acceptor.promised().isAbove(takeOver.ballot())
-                || context.elapsed(takeOverAt, context.settings.electionTimeoutMillis())) {
+                || context.elapsed(takeOverAt, context.settings.paceMillis())) {
             takeOver = null;
         } else if (log.committed() >= takeOver.committed() && canLead()) {
             beginCandidacy(false);
@@ -398,7 +398,7 @@ final class Roles {
     }
 
     private void giveOthersPrecedence() {
-        canvass.abstain(PRECEDENCE * context.settings.electionTimeoutMillis());
+        canvass.abstain(PRECEDENCE * context.settings.paceMillis());
     }
 
     private boolean isCanvassing() {

@@ -1,6 +1,7 @@
 package io.quorate.paxos.engine;
 
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.RunningClock;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -16,7 +17,7 @@ final class EngineThreads {
     private static final int MAX_LOOPS = 8;
     private static final int MAX_DOWNLOADS = 4;
 
-    private final long originNanos = System.nanoTime();
+    private final RunningClock clock;
     private final ScheduledThreadPoolExecutor timer;
     private final ExecutorService loops;
     private final ExecutorService downloads;
@@ -24,7 +25,8 @@ final class EngineThreads {
     private final WorkerPool apply;
     private final WorkerPool workers;
 
-    EngineThreads(PeerId self) {
+    EngineThreads(PeerId self, long tickMillis) {
+        clock = RunningClock.system(tickMillis, 0);
         String name = "paxos-" + self.node();
         int cores = Math.max(2, Runtime.getRuntime().availableProcessors());
         timer = new ScheduledThreadPoolExecutor(
@@ -43,9 +45,14 @@ final class EngineThreads {
         return pool;
     }
 
-    /** Returns the milliseconds since the engine started. */
+    /** Returns the milliseconds since the engine started, without those in which the process was paused. */
     long now() {
-        return (System.nanoTime() - originNanos) / 1_000_000;
+        return clock.millis();
+    }
+
+    /** Lets {@link #now} advance. The timer calls this at every tick. */
+    void tick() {
+        clock.tick();
     }
 
     ReplicaClock replicaClock() {

@@ -76,7 +76,7 @@ final class PaxosEngine implements ConsensusEngine {
         CheckpointSender checkpoints = new CheckpointSender(node.directory().resolve("outgoing"), new Checkpoints());
         AcceptorLog acceptorLog = opener.open();
         acceptorLog.mended().forEach(what -> log.info("[{}] Paxos log: {}", node.self(), what));
-        EngineThreads threads = new EngineThreads(node.self());
+        EngineThreads threads = new EngineThreads(node.self(), tickMillis(node));
         PeerNetwork network = new PeerNetwork(node, threads);
         parts = new EngineParts(
                 node,
@@ -100,13 +100,18 @@ final class PaxosEngine implements ConsensusEngine {
     static PaxosEngine start(EngineContext node, LogOpener opener, long memoryBytes) throws IOException {
         PaxosEngine engine = new PaxosEngine(node, opener, memoryBytes);
         EngineThreads threads = engine.parts.threads();
-        threads.every(PaxosSettings.of(node.electionTimeout().toMillis()).tickMillis(), engine::tick);
+        threads.every(tickMillis(node), engine::tick);
         threads.every(HOUSEKEEPING_MILLIS, () -> threads.workers().execute(engine::expireTransfers));
         node.transport().serve(engine.new Inbox());
         return engine;
     }
 
+    private static long tickMillis(EngineContext node) {
+        return PaxosSettings.of(node.pace().toMillis()).tickMillis();
+    }
+
     private void tick() {
+        parts.threads().tick();
         parts.network().tick(parts.threads().now());
         if (!parts.ticking().isEmpty()) {
             parts.threads().replicaClock().tick(() -> parts.ticking().forEach(Runnable::run));
@@ -154,7 +159,7 @@ final class PaxosEngine implements ConsensusEngine {
 
     @Override
     public void open(ShardDescriptor shard, Start start) throws IOException {
-        PaxosSettings settings = fittedToNode(PaxosProvider.settings(shard, node.electionTimeout()));
+        PaxosSettings settings = fittedToNode(PaxosProvider.settings(shard, node.electionTimeout(), node.pace()));
         UUID id = shard.groupId();
         if (closed || groups.containsKey(id)) {
             throw new IOException("cannot open shard " + shard.shard() + ": "
@@ -190,6 +195,7 @@ final class PaxosEngine implements ConsensusEngine {
     private PaxosSettings fittedToNode(PaxosSettings settings) {
         return new PaxosSettings(
                 settings.electionTimeoutMillis(),
+                settings.paceMillis(),
                 settings.stallTimeoutMillis(),
                 settings.maxOpenSlots(),
                 (int) Math.min(settings.windowBytes(), (long) ENTRIES_PER_WINDOW * node.maxPayloadBytes()),

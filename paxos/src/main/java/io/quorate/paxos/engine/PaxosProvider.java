@@ -22,7 +22,7 @@ public final class PaxosProvider implements EngineProvider {
     @Override
     public void check(ShardDescriptor shard) {
         MemberSet first = new MemberSet(1, shard.peers());
-        settings(shard, Duration.ofSeconds(1)).checkCoding(first.voters());
+        settings(shard, Duration.ofSeconds(1), Duration.ofSeconds(1)).checkCoding(first.voters());
     }
 
     @Override
@@ -31,7 +31,7 @@ public final class PaxosProvider implements EngineProvider {
     }
 
     /** @throws IllegalArgumentException if an option is unknown or invalid */
-    static PaxosSettings settings(ShardDescriptor shard, Duration electionTimeout) {
+    static PaxosSettings settings(ShardDescriptor shard, Duration electionTimeout, Duration pace) {
         Map<String, String> options = shard.consensus().options();
         for (String option : options.keySet()) {
             if (!option.equals(CODING)) {
@@ -39,7 +39,7 @@ public final class PaxosProvider implements EngineProvider {
                         "the Paxos engine has no option '" + option + "'; its only option is '" + CODING + "'");
             }
         }
-        PaxosSettings settings = PaxosSettings.of(electionTimeout.toMillis());
+        PaxosSettings settings = PaxosSettings.of(electionTimeout.toMillis(), pace.toMillis());
         String coding = options.get(CODING);
         if (coding == null) {
             return settings;

@@ -91,7 +91,7 @@ final class PeerNetwork {
         this.self = node.self();
         this.transport = node.transport();
         this.threads = threads;
-        this.addressTimeoutMillis = 2 * node.electionTimeout().toMillis();
+        this.addressTimeoutMillis = 2 * node.pace().toMillis();
         long start = ThreadLocalRandom.current().nextLong();
         this.liveness =
                 new PeerLiveness(threads.now(), start, node.electionTimeout().toMillis(), new PeerLiveness.Output() {

@@ -8,8 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DelayedSendingTest {
-    private static final PaxosSettings DELAYED =
-            new PaxosSettings(ScriptedGroup.TIMEOUT, 10 * ScriptedGroup.TIMEOUT, 8, 4096, 4096, 0, 16, 10);
+    private static final PaxosSettings DELAYED = new PaxosSettings(
+            ScriptedGroup.TIMEOUT, ScriptedGroup.TIMEOUT, 10 * ScriptedGroup.TIMEOUT, 8, 4096, 4096, 0, 16, 10);
 
     /** Proposes without letting time pass, and returns the nodes that have logged the entry. */
     private static List<ScriptedNode> holdersOf(ScriptedGroup group, String value) {

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 /** Replicas on a network without delay, whose faults a test sets by hand. Idle replicas get no ticks. */
 final class ScriptedGroup {
     static final long TIMEOUT = 150;
-    static final PaxosSettings PLAIN = new PaxosSettings(TIMEOUT, 10 * TIMEOUT, 8, 4096, 256, 0, 16, 0);
+    static final PaxosSettings PLAIN = new PaxosSettings(TIMEOUT, TIMEOUT, 10 * TIMEOUT, 8, 4096, 256, 0, 16, 0);
 
     record Envelope(PeerId from, PeerId to, Message message) {}
 

@@ -22,7 +22,7 @@ class PeerNetworkTest {
     void theLastMessagesOfAClosedLeaderLeaveBeforeTheNextPing(@TempDir Path root) throws IOException {
         Peer leader = LinkedEngines.peer(1);
         Peer follower = LinkedEngines.peer(2);
-        EngineThreads threads = new EngineThreads(leader.id());
+        EngineThreads threads = new EngineThreads(leader.id(), 10);
         CompletableFuture<Void> backlog = new CompletableFuture<>();
         List<Packet.Item> sent = new CopyOnWriteArrayList<>();
         try (LinkedEngines nodes = new LinkedEngines(root)) {

@@ -10,6 +10,8 @@ enum FaultKind {
     PARTITION,
     /** Nothing that a node sends reaches another, or all others; or nothing that they send reaches it. */
     ONE_WAY,
+    /** One open connection to a node carries nothing any more, and is never mended. New connections work. */
+    SILENT_CONNECTION,
     /** A node's wall clock jumps by up to a day, ahead or back, and after a while to the right time. */
     CLOCK,
     /** Leadership of a shard is handed to a drawn node. */

@@ -156,6 +156,7 @@ final class Faults {
             case PAUSE -> begun(kind, "pause " + node, pause(node));
             case PARTITION -> cut(kind, partition(node));
             case ONE_WAY -> cut(kind, oneWay(node));
+            case SILENT_CONNECTION -> silence(node);
             case CLOCK -> jump(node);
             case TRANSFER -> transfer(node);
         };
@@ -254,6 +255,17 @@ final class Faults {
                 network.mend(link);
             }
         });
+    }
+
+    private Optional<Broken> silence(int node) throws IOException {
+        List<Integer> callers = network.callerPorts(node);
+        if (callers.isEmpty()) {
+            return Optional.empty();
+        }
+        int caller = callers.get(random.nextInt(Integer.MAX_VALUE) % callers.size());
+        network.silence(caller, node);
+        return begun(
+                FaultKind.SILENT_CONNECTION, "silence the connection from port " + caller + " to " + node, () -> {});
     }
 
     private Optional<Broken> jump(int node) throws IOException {

@@ -3,6 +3,9 @@ package io.quorate.tests.chaos;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.JavaProcessSpec;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +18,7 @@ import java.util.Map;
  */
 final class NodeNetwork implements AutoCloseable {
     private static final int FIRST_GROUP = 42_000;
+    private static final String ESTABLISHED = "01";
 
     private final String table = "quorate_chaos_" + ProcessHandle.current().pid();
     /** By node, from 1. */
@@ -38,12 +42,17 @@ final class NodeNetwork implements AutoCloseable {
                   set answers { type gid . inet_service; }
                   # A closed socket has no group, but still sends what it has queued, so its ports are remembered.
                   set blocked { type inet_service . inet_service; flags dynamic; }
-                  chain out {
-                    type filter hook output priority 0;
+                  set silent { type inet_service . inet_service; }
+                    chain out {
+                        type filter hook output priority 0;
                     meta skgid . tcp dport @calls add @blocked { tcp sport . tcp dport } drop;
                     tcp sport . tcp dport @blocked drop;
                   }
-                  chain in { type filter hook input priority 0; meta skgid . tcp sport @answers drop; }
+                  chain in {
+                        type filter hook input priority 0;
+                        meta skgid . tcp sport @answers drop;
+                        tcp sport . tcp dport @silent drop;
+                    }
                 }
                 """.formatted(network.table));
         return network;
@@ -72,6 +81,26 @@ final class NodeNetwork implements AutoCloseable {
             change("delete", link);
             nft("flush set inet " + table + " blocked\n");
         }
+    }
+
+    /** Returns the callers' ports of the established connections to a node. */
+    List<Integer> callerPorts(int node) throws IOException {
+        String target = ":%04X".formatted(portOf(node));
+        List<String> sockets = new ArrayList<>(Files.readAllLines(Path.of("/proc/net/tcp")));
+        if (Files.exists(Path.of("/proc/net/tcp6"))) {
+            sockets.addAll(Files.readAllLines(Path.of("/proc/net/tcp6")));
+        }
+        return sockets.stream()
+                .map(line -> line.strip().split(" +"))
+                .filter(fields -> fields[2].endsWith(target) && fields[3].equals(ESTABLISHED))
+                .map(fields -> Integer.parseInt(fields[1].substring(fields[1].indexOf(':') + 1), 16))
+                .toList();
+    }
+
+    /** Drops both directions of one connection to a node permanently, as a firewall does that has forgotten it. */
+    void silence(int callerPort, int node) throws IOException {
+        int port = portOf(node);
+        nft("add element inet %s silent { %d . %d, %d . %d }%n".formatted(table, callerPort, port, port, callerPort));
     }
 
     private void change(String verb, Link link) throws IOException {

@@ -71,6 +71,11 @@ public final class PartitionedPaxos implements EngineProvider {
         }
 
         @Override
+        public Duration pace() {
+            return real.pace();
+        }
+
+        @Override
         public int maxPayloadBytes() {
             return real.maxPayloadBytes();
         }

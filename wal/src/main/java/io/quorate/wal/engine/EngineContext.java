@@ -19,6 +19,11 @@ public interface EngineContext {
     /** Returns how long a leader may be silent before it is replaced. */
     Duration electionTimeout();
 
+    /** Returns the time from which heartbeats, retries and ticks are derived. It is at most the election timeout. */
+    default Duration pace() {
+        return electionTimeout();
+    }
+
     /** Returns how long a leader may delay entries for the followers that no commit waits for. */
     default Duration sendDelay() {
         return Duration.ZERO;

@@ -6,6 +6,8 @@ import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.net.TokenHeader;
 import io.quorate.statemachine.net.frames.Delivery;
 import io.quorate.statemachine.net.frames.FramePort;
+import io.quorate.statemachine.net.silence.ConnectionUse;
+import io.quorate.statemachine.net.silence.WatchedChannels;
 import io.quorate.statemachine.raft.compat.RatisRoles;
 import io.quorate.statemachine.transport.EngineTransport;
 import java.io.IOException;
@@ -32,7 +34,6 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
-import org.apache.ratis.thirdparty.io.grpc.netty.NegotiationType;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
@@ -155,22 +156,32 @@ public final class GrpcWiring {
 
     /** The same for a caller that may have a token. */
     public static ManagedChannel connect(String address, Optional<TlsFiles> tls, Optional<AccessToken> token) {
-        return connect(address, tls, token, List.of());
+        return builder(address, tls, token, ConnectionUse.CALLS).build();
     }
 
-    static ManagedChannel connect(
-            String address, Optional<TlsFiles> tls, Optional<AccessToken> token, List<ClientInterceptor> interceptors) {
+    /** Returns a channel for the host's calls to a peer and its engines' streams. A failure to connect means that the peer has ended. */
+    static ManagedChannel connectToPeer(String address, Optional<TlsFiles> tls, List<ClientInterceptor> interceptors) {
+        return builder(address, tls, Optional.empty(), ConnectionUse.CRASH_DETECTION)
+                .intercept(interceptors)
+                .build();
+    }
+
+    /** Returns a channel for Ratis, which repeats requests itself. */
+    static ManagedChannel connectForRatis(String address, Optional<TlsFiles> tls) {
+        return builder(address, tls, Optional.empty(), ConnectionUse.RAFT)
+                .disableRetry()
+                .build();
+    }
+
+    private static NettyChannelBuilder builder(
+            String address, Optional<TlsFiles> tls, Optional<AccessToken> token, ConnectionUse use) {
         NettyChannelBuilder builder = NodeAddress.parse(address)
                 .channel()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .flowControlWindow(FLOW_CONTROL_BYTES)
-                .intercept(interceptors)
                 .intercept(DETACHED);
         TokenHeader.attach(builder, token, tls.isPresent());
-        if (tls.isEmpty()) {
-            return builder.negotiationType(NegotiationType.PLAINTEXT).build();
-        }
-        return builder.sslContext(ofClient(tls.get())).build();
+        return WatchedChannels.watch(builder, tls.map(GrpcWiring::ofClient), use, () -> {});
     }
 
     private static SslContext ofClient(TlsFiles files) {

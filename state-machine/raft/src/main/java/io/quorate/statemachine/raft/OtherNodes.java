@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.group.RatisConnections;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
 import io.quorate.statemachine.raft.replication.PromptAppenders;
@@ -10,7 +11,6 @@ import io.quorate.statemachine.shard.peer.NodeWatch;
 import io.quorate.statemachine.shard.peer.PeerLinks;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
@@ -31,15 +31,11 @@ final class OtherNodes implements NodeWatch {
     private static final long LOOK_MILLIS = 1_000;
     /** Between two looks for connections that no shard needs any more. */
     private static final long RETAIN_SECONDS = 60;
-    /**
-     * Longer than an answer to a part of a snapshot takes: where a leader was answered within it, its connections work, however slow the
-     * network is, and are not to be broken in the middle of a transfer.
-     */
-    private static final Duration WORKS = Duration.ofSeconds(10);
 
     private final String self;
     private final GrpcPeerCalls calls;
     private final RatisConnections ratis;
+    private final RatisDialer dialer;
     private final Shards shards;
     private final SharedHeartbeats heartbeats;
     private final NodeExecutors executors;
@@ -55,13 +51,20 @@ final class OtherNodes implements NodeWatch {
     }
 
     /** Looks at nobody, and tells nobody of the leaders here, until {@link #start}. */
-    OtherNodes(HostConfig config, GrpcPeerCalls calls, RatisConnections ratis, Shards shards, NodeExecutors executors) {
+    OtherNodes(
+            HostConfig config,
+            GrpcPeerCalls calls,
+            RatisConnections ratis,
+            RatisDialer dialer,
+            Shards shards,
+            NodeExecutors executors) {
+        this.dialer = dialer;
         this.self = config.self().toString();
         this.calls = calls;
         this.ratis = ratis;
         this.shards = shards;
         this.executors = executors;
-        this.heartbeats = new SharedHeartbeats(config.cluster(), config.raft().electionTimeoutMin(), calls::heartbeat);
+        this.heartbeats = new SharedHeartbeats(config.cluster(), config.raft().pace(), calls::heartbeat);
         this.links = new PeerLinks(this::addresses, calls::stays, calls::renew, address -> executors
                 .scheduler()
                 .execute(() -> safely(() -> reachedAgain(address))));
@@ -113,11 +116,11 @@ final class OtherNodes implements NodeWatch {
                 .map(Peer::id)
                 .toList();
         log.info("[{}] {} can be reached again", self, there);
-        if (heartbeats.isHeardFrom(address, WORKS)) {
-            return;
-        }
+        // An established connection may carry a checkpoint over a slow link, and notices its own silence.
+        List<PeerId> unconnected =
+                there.stream().filter(peer -> !dialer.isEstablished(peer)).toList();
         try {
-            executors.workers().execute(() -> safely(() -> there.forEach(ratis::renew)));
+            executors.workers().execute(() -> safely(() -> unconnected.forEach(ratis::renew)));
         } catch (RejectedExecutionException closed) {
             log.debug("[{}] the host is closed", self, closed);
         }

@@ -6,6 +6,7 @@ import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.compat.RatisGlobals;
 import io.quorate.statemachine.raft.compat.RatisRoles;
+import io.quorate.statemachine.raft.group.ElectionTimes;
 import io.quorate.statemachine.raft.group.LocalCalls;
 import io.quorate.statemachine.raft.group.RaftRecipientCheck;
 import io.quorate.statemachine.raft.group.RatisConnections;
@@ -30,6 +31,7 @@ import io.quorate.statemachine.shard.peer.PeerMessage;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ClosedGroup;
+import io.quorate.wal.engine.RunningClock;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
@@ -74,6 +76,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private final OtherNodes nodes;
     private final RatisNode node;
     private final RatisDialer dialer;
+    private final RunningClock clock;
 
     /** The revision of the address book at the last tick. */
     private long addressRevision;
@@ -87,11 +90,13 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.config = config;
         this.services = services;
         this.host = host;
-        this.dialer = new RatisDialer(host.addresses());
+        this.dialer = new RatisDialer(host.addresses(), address -> GrpcWiring.connectForRatis(address, config.tls()));
         RatisSettings settings = config.raft();
+        this.clock = RunningClock.system(
+                settings.tickMillis(), settings.electionTimeoutMax().toMillis());
         this.directory = new RaftDirectory(host.directory(), settings.appenderBytes());
         directory.reveal();
-        this.nodes = new OtherNodes(config, host.peers(), connections, this, host.executors());
+        this.nodes = new OtherNodes(config, host.peers(), connections, dialer, this, host.executors());
         this.node = new RatisNode(
                 this::server,
                 sync,
@@ -101,7 +106,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 host.executors(),
                 nodes,
                 settings.sendDelay(),
-                settings.electionTimeoutMax(),
+                new ElectionTimes(settings.late(), settings.trust(), settings.electionTimeoutMax(), clock),
                 settings.startPatience(),
                 frames.dialer(Delivery.OWN_THREAD));
     }
@@ -161,7 +166,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         ScheduledExecutorService scheduler = host.executors().scheduler();
         String name = "[" + config.self() + "] periodic work of Raft";
         PeriodicWork.start(scheduler, name, this::tick, config.raft().tickMillis(), TimeUnit.MILLISECONDS);
-        PeriodicWork.start(scheduler, name, () -> all().forEach(RatisGroup::quietUpdater), 1, TimeUnit.SECONDS);
+        PeriodicWork.start(scheduler, name, () -> all().forEach(RatisGroup::adaptDivision), 1, TimeUnit.SECONDS);
     }
 
     private RaftServer build(Parameters parameters) throws IOException {
@@ -196,6 +201,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     }
 
     private void tick() {
+        clock.tick();
         long now = System.nanoTime();
         all().forEach(group -> group.tick(now));
         followMoves();

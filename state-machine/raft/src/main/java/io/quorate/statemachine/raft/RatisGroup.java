@@ -1,8 +1,11 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.compat.PauseAwareTimeouts;
 import io.quorate.statemachine.raft.compat.UpdaterSignal;
 import io.quorate.statemachine.raft.election.Campaign;
 import io.quorate.statemachine.raft.election.Candidacy;
+import io.quorate.statemachine.raft.election.LeaderSilence;
+import io.quorate.statemachine.raft.election.Resignation;
 import io.quorate.statemachine.raft.election.Succession;
 import io.quorate.statemachine.raft.election.WitnessLeader;
 import io.quorate.statemachine.raft.group.RaftView;
@@ -23,6 +26,7 @@ import io.quorate.statemachine.shard.lifecycle.HostContext;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.statemachine.shard.peer.PeerMessage;
 import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.ConsensusGroup;
@@ -71,6 +75,8 @@ final class RatisGroup implements ConsensusGroup {
     private final RatisMembership membership;
     private final Candidacy candidacy;
     private final Campaign campaign;
+    private final LeaderSilence silence;
+    private final Resignation resignation;
     private final Succession succession;
     private final WitnessLeader witness;
 
@@ -149,19 +155,31 @@ final class RatisGroup implements ConsensusGroup {
         this.context = new RaftContext(view, driver.state(), driver.health(), senders, node);
         this.probe = new ReadProbe(view, group, node.peers());
         this.campaign = new Campaign(context);
-        this.succession =
-                new Succession(view, group, node.peers(), node.executors(), node.nodes()::isGone, campaign::against);
+        this.silence = new LeaderSilence(node.times(), view::leaderSilenceMillis, System.nanoTime());
+        this.resignation = new Resignation(view, group, node.peers());
+        this.succession = new Succession(view, group, node.peers(), node.executors(), this::hasLost, this::succeed);
         Executor workers = node.executors().workers();
-        Duration election = node.electionTimeoutMax();
+        Duration election = node.times().longest();
         this.membership = new RatisMembership(context, driver, workers);
         this.candidacy = new Candidacy(
                 shard.shard(),
                 membership,
-                () -> senders.handOn(System.nanoTime() + election.toNanos(), workers),
+                () -> senders.handOn(System.nanoTime() + node.times().late().toNanos(), workers),
                 workers,
                 CompletableFuture.delayedExecutor(election.toMillis(), TimeUnit.MILLISECONDS, workers),
                 () -> host.reopen(group));
         this.witness = new WitnessLeader(context, campaign);
+    }
+
+    private boolean hasLost(String leader) {
+        return node.nodes().isGone(leader) || silence.isDistrusted() || resignation.isKnown();
+    }
+
+    /** The leader may have been heard again while the other voters were asked. */
+    private void succeed(PeerId leader) {
+        if (view.leader().map(Peer::address).filter(this::hasLost).isPresent()) {
+            campaign.against(leader);
+        }
     }
 
     StateMachine machine() {
@@ -393,11 +411,20 @@ final class RatisGroup implements ConsensusGroup {
         if (context.state().isWitness()) {
             witness.look(nowNanos);
         }
+        LeaderSilence.Verdict verdict = silence.check(nowNanos);
+        if (verdict == LeaderSilence.Verdict.TIMED_OUT) {
+            view.leader().map(Peer::address).ifPresent(succession::nodeGone);
+        } else if (verdict == LeaderSilence.Verdict.LATE) {
+            resignation.ask(succession::nodeGone);
+        }
     }
 
     /** Called about once a second. */
-    void quietUpdater() {
-        view.open().ifPresent(UpdaterSignal::replace);
+    void adaptDivision() {
+        view.open().ifPresent(division -> {
+            UpdaterSignal.replace(division);
+            PauseAwareTimeouts.install(division, node.times()::trustMillis, node.times()::longestMillis);
+        });
     }
 
     /** The process at an address has ended. */

@@ -13,7 +13,8 @@ import org.apache.ratis.conf.RaftProperties;
  * what the guarantees need: fsync before acknowledging, snapshots by chunks, purge only behind a checkpoint, log metadata
  * off (safe since apply futures never fail).
  *
- * @param electionTimeoutMin a follower that hears nothing for this long campaigns; a heartbeat is due at half of it
+ * @param electionTimeoutMin a follower that hears nothing for this long campaigns; a heartbeat is due at half of it, or after
+ *     75 ms with the default timeouts
  * @param electionTimeoutMax upper bound of the random part; above the minimum
  * @param segmentBytes size of a Raft log segment; as much heap, too, since Ratis keeps the entries of the newest one of each shard
  * @param writeBufferBytes direct memory of a shard's log writer; above {@code appenderBytes}
@@ -47,6 +48,12 @@ public record RatisSettings(
     static final int ENTRY_OVERHEAD_BYTES = 1024 + WriteLimits.SHIPPING_BYTES;
 
     private static final Duration SEND_DELAY = Duration.ofMillis(10);
+
+    private static final Duration DEFAULT_TIMEOUT_MIN = Duration.ofMillis(1500);
+    private static final Duration DEFAULT_TIMEOUT_MAX = Duration.ofSeconds(2);
+
+    /** Nodes of earlier releases have this as their default election timeout, so heartbeats must not become rarer. */
+    private static final Duration DEFAULT_PACE = Duration.ofMillis(150);
 
     public RatisSettings {
         if (electionTimeoutMin.toMillis() < 50 || electionTimeoutMax.compareTo(electionTimeoutMin) <= 0) {
@@ -95,11 +102,14 @@ public record RatisSettings(
                 true);
     }
 
-    /** Few shards on machines of one network. */
+    /**
+     * Few shards on machines of one network. A leader that pauses for a second stays, and one that is silent for two is replaced. One
+     * whose process ends is replaced at once, because its connections break.
+     */
     public static RatisSettings lan() {
         return new RatisSettings(
-                Duration.ofMillis(150),
-                Duration.ofMillis(300),
+                DEFAULT_TIMEOUT_MIN,
+                DEFAULT_TIMEOUT_MAX,
                 32 << 20,
                 5 << 20,
                 4 << 20,
@@ -134,7 +144,29 @@ public record RatisSettings(
      * not.
      */
     long tickMillis() {
-        return electionTimeoutMin.toMillis() < 1000 ? 10 : 100;
+        return pace().toMillis() < 1000 ? 10 : 100;
+    }
+
+    /**
+     * Returns the time from which heartbeats, retries and the first election after a start are derived. The default timeouts are long only
+     * to outlast pauses, so they do not slow these down. Other timeouts set the pace themselves.
+     */
+    Duration pace() {
+        return hasDefaultTimeouts() ? DEFAULT_PACE : electionTimeoutMin;
+    }
+
+    /** Followers hear a leader last at different times, and the first to time out must not be refused for that difference. */
+    Duration trust() {
+        return hasDefaultTimeouts() ? electionTimeoutMin.minus(DEFAULT_PACE) : electionTimeoutMin;
+    }
+
+    /** Returns how long to wait for a running peer where no election depends on it. */
+    Duration late() {
+        return hasDefaultTimeouts() ? DEFAULT_PACE.multipliedBy(2) : electionTimeoutMax;
+    }
+
+    private boolean hasDefaultTimeouts() {
+        return electionTimeoutMin.equals(DEFAULT_TIMEOUT_MIN) && electionTimeoutMax.equals(DEFAULT_TIMEOUT_MAX);
     }
 
     /** For a member that was just let in to hear its leader, a few heartbeats, and for one on a busy machine to answer. */
@@ -166,7 +198,7 @@ public record RatisSettings(
      * How long a leader leaves a follower alone after an error: about until the next heartbeat is due, and half a second at most.
      */
     private String retryPolicy() {
-        long heartbeatMillis = Math.min(500, electionTimeoutMin.toMillis() / 4);
+        long heartbeatMillis = Math.min(500, pace().toMillis() / 4);
         return Math.max(10, heartbeatMillis - 40) + "ms,10, " + Math.max(100, heartbeatMillis) + "ms,1000000";
     }
 
@@ -184,9 +216,14 @@ public record RatisSettings(
         p.set("raft.server.storage.dir", storage.toString());
         p.set("raft.server.rpc.timeout.min", electionTimeoutMin.toMillis() + "ms");
         p.set("raft.server.rpc.timeout.max", electionTimeoutMax.toMillis() + "ms");
-        p.set("raft.server.rpc.first-election.timeout.min", Math.min(2000, electionTimeoutMin.toMillis()) + "ms");
-        p.set("raft.server.rpc.first-election.timeout.max", Math.min(3000, electionTimeoutMax.toMillis()) + "ms");
-        p.set("raft.server.leaderelection.leader.step-down.wait-time", electionTimeoutMax.toMillis() + "ms");
+        if (hasDefaultTimeouts()) { // A follower that wakes this late was paused, and does not campaign in that round.
+            p.set("raft.server.sleep.deviation.threshold", "100ms");
+        }
+        p.set("raft.server.rpc.first-election.timeout.min", Math.min(2000, pace().toMillis()) + "ms");
+        p.set("raft.server.rpc.first-election.timeout.max", Math.min(3000, late().toMillis()) + "ms");
+        // A leader would step down after a pause of this length. PauseAwareTimeouts restores the other meaning of the
+        // key.
+        p.set("raft.server.leaderelection.leader.step-down.wait-time", "36500d");
         p.set("raft.server.log.append-entries.compose.enabled", "false");
         p.set("raft.server.log.log-metadata.enabled", "false");
         p.set("raft.server.log.preallocated.size", "4KB");

@@ -106,13 +106,13 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 config.wallClock(),
                 raft.batches().toWriteLimits(),
                 raft.electionTimeoutMin(),
+                raft.pace(),
                 raft.sendDelay(),
                 Duration.ofMillis(raft.tickMillis()),
                 () -> new KeptLog(raft.keptEntries(), raft.keptBytes()),
-                address -> GrpcWiring.connect(
+                address -> GrpcWiring.connectToPeer(
                         address,
                         config.tls(),
-                        Optional.empty(),
                         List.of(
                                 frames.dialer(Delivery.EVENT_LOOP),
                                 SenderHeader.of(config.self().node()))),

@@ -175,8 +175,8 @@ class PaxosScenariosTest {
         new SeedRuns(testName, run -> {
                     simulator = run;
                     int dataShares = run.oneOf(0, 2, voters / 2 + 1);
-                    PaxosSettings settings =
-                            new PaxosSettings(ELECTION_MILLIS, STALL_MILLIS, 16, 4_000, 1_000, dataShares, 1, 0);
+                    PaxosSettings settings = new PaxosSettings(
+                            ELECTION_MILLIS, ELECTION_MILLIS, STALL_MILLIS, 16, 4_000, 1_000, dataShares, 1, 0);
                     cluster = new PaxosCluster(run, new PaxosCluster.Layout(voters, 0, false, 2, () -> settings));
                     cluster.settle();
                     leader = cluster.anyLeader().orElseThrow().node();

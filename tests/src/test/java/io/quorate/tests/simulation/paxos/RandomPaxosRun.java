@@ -55,15 +55,20 @@ public final class RandomPaxosRun implements Consumer<Simulator> {
         int spares = activities.has(Activity.CHANGES_OF_MEMBERS) ? simulator.between(1, 2) : 0;
 
         boolean mixed = simulator.chance(0.2);
-        Supplier<PaxosSettings> draw = () -> new PaxosSettings(
-                mixed ? simulator.oneOf(60, 100, 100, 300) : ELECTION_MILLIS,
-                simulator.oneOf(3, 10) * ELECTION_MILLIS,
-                simulator.oneOf(1, 4, 16, 256),
-                simulator.oneOf(1, 400, 2_000, 1 << 20),
-                simulator.oneOf(1, 300, 1 << 20),
-                voters == 3 ? simulator.oneOf(0, 2) : simulator.oneOf(0, 2, 3),
-                simulator.oneOf(1, 32),
-                simulator.oneOf(0, 10));
+        Supplier<PaxosSettings> draw = () -> {
+            long timeout = mixed ? simulator.oneOf(60, 100, 100, 300) : ELECTION_MILLIS;
+            // Among mixed timeouts, the longest has a shorter pace, as the default has.
+            return new PaxosSettings(
+                    timeout,
+                    Math.min(timeout, 100),
+                    simulator.oneOf(3, 10) * ELECTION_MILLIS,
+                    simulator.oneOf(1, 4, 16, 256),
+                    simulator.oneOf(1, 400, 2_000, 1 << 20),
+                    simulator.oneOf(1, 300, 1 << 20),
+                    voters == 3 ? simulator.oneOf(0, 2) : simulator.oneOf(0, 2, 3),
+                    simulator.oneOf(1, 32),
+                    simulator.oneOf(0, 10));
+        };
         PaxosSettings common = draw.get();
         return new PaxosCluster.Layout(
                 voters, spares, simulator.chance(0.1), simulator.oneOf(0, 2, 10), mixed ? draw : () -> common);

@@ -31,6 +31,7 @@ public final class RatisCompatibility {
                                 RatisDialer.REQUIRED,
                                 TransitionVotes.REQUIRED,
                                 ElectionTimeout.REQUIRED,
+                                PauseAwareTimeouts.REQUIRED,
                                 FollowerCatchUp.REQUIRED,
                                 LogCacheEviction.REQUIRED,
                                 FollowerTransactions.REQUIRED,

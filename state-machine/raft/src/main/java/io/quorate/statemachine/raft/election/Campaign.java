@@ -44,7 +44,7 @@ public final class Campaign {
         if (last == null) {
             return;
         }
-        log.info("[{}] the leader {} has ended; campaigning", view.self(), leader);
+        log.info("[{}] the leader {} has ended, resigned or fallen silent; campaigning", view.self(), leader);
         begin(leader, last.toProto());
     }
 

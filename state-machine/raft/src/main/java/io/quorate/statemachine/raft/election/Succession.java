@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * that a majority of the voters has lost the leader (a broken connection, and the next one refused) makes it worth while: one voter
  * with a broken link of its own deposes nobody, and no election could be won without such a majority anyway. Voters take turns in
  * the order of their ids, a witness last, so that they do not split the vote; if it comes to nothing, the election timeout is still there.
+ *
+ * <p>A leader that has been silent for the longest election timeout is replaced in the same way ({@link LeaderSilence}).
  */
 public final class Succession {
     private static final Logger log = LoggerFactory.getLogger(Succession.class);
@@ -48,7 +50,7 @@ public final class Succession {
     private final Consumer<PeerId> campaign;
 
     /**
-     * @param gone whether the port at an address takes no connection
+     * @param gone whether this voter has lost the leader at an address: its port takes no connection, or it has timed out
      * @param campaign begins an election against a leader; may block
      */
     public Succession(

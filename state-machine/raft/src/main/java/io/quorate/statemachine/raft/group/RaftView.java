@@ -176,6 +176,16 @@ public final class RaftView implements GroupView {
                 .map(addresses::locate);
     }
 
+    /** Returns the time since the leader's last message; 0 if this replica follows no leader, or is still handling a message. */
+    public long leaderSilenceMillis() {
+        return open().map(RaftServer.Division::getInfo)
+                .filter(info -> info.isFollower())
+                .map(info -> info.getRoleInfoProto().getFollowerInfo())
+                .filter(follower -> follower.getOutstandingOp() == 0)
+                .map(follower -> follower.getLeaderInfo().getLastRpcElapsedTimeMs())
+                .orElse(0L);
+    }
+
     public List<Peer> peers() {
         return open().map(division -> List.copyOf(known(division).peers().values()))
                 .orElse(List.of());

@@ -13,7 +13,7 @@ import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 /**
  * What the Raft groups of a node share.
  *
- * @param electionTimeoutMax the longest time that a follower waits for its leader
+ * @param times how long this node waits for a leader or for followers
  * @param startPatience how long a new member may take to start
  * @param entryTransport moves a stream of entries to frames if the follower offers them
  */
@@ -26,6 +26,6 @@ public record RatisNode(
         NodeExecutors executors,
         NodeWatch nodes,
         Duration sendDelay,
-        Duration electionTimeoutMax,
+        ElectionTimes times,
         Duration startPatience,
         ClientInterceptor entryTransport) {}

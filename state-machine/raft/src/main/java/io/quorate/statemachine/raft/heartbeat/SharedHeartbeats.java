@@ -35,9 +35,6 @@ public final class SharedHeartbeats {
         /** Since it last answered, in milliseconds. */
         long silenceMillis();
 
-        /** The same, but only what it answered its own leader counts: it says that the connection between them works. */
-        long ownSilenceMillis();
-
         /** True if it has all entries, knows what is committed, and need not be sent a heartbeat of its own yet. */
         boolean isQuiet();
 
@@ -57,15 +54,22 @@ public final class SharedHeartbeats {
     private final ClusterId cluster;
     private final Link link;
     private final long periodMillis;
+    private final long dueMillis;
     private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
     /** The last message to each node. Another one waits for its answer. */
     private final Map<String, CompletableFuture<?>> sent = new HashMap<>();
 
-    /** @param electionTimeout the shortest; a heartbeat is due at half of it */
-    public SharedHeartbeats(ClusterId cluster, Duration electionTimeout, Link link) {
+    /** @param pace at most the shortest election timeout; a heartbeat is due at half of it */
+    public SharedHeartbeats(ClusterId cluster, Duration pace, Link link) {
         this.cluster = cluster;
         this.link = link;
-        this.periodMillis = electionTimeout.toMillis() / 3;
+        this.periodMillis = pace.toMillis() / 3;
+        this.dueMillis = pace.toMillis() / 2;
+    }
+
+    /** Returns the silence after which a follower is sent a heartbeat of its own. */
+    public long dueMillis() {
+        return dueMillis;
     }
 
     /** Between two calls of {@link #look}. */
@@ -80,13 +84,6 @@ public final class SharedHeartbeats {
 
     public void remove(Follower follower) {
         followers.remove(follower);
-    }
-
-    /** True if somebody at an address has answered a leader of its own within a time. */
-    public boolean isHeardFrom(String address, Duration within) {
-        return followers.stream()
-                .anyMatch(follower ->
-                        follower.address().equals(address) && follower.ownSilenceMillis() < within.toMillis());
     }
 
     /** Says what is to be said now; waits for nothing. */

@@ -104,7 +104,8 @@ public final class PromptAppenders implements RpcType {
             this.senders = shard.senders();
             this.stream = new EntryStream(this, shard.node().entryTransport());
             this.notices = new CommitNotices(senders.delayNanos());
-            this.removal = new RemovalDelay(division, follower.getId(), senders);
+            this.removal = new RemovalDelay(
+                    division, follower.getId(), senders, shard.node().times().late());
             this.requestBytes = RaftServerConfigKeys.Log.Appender.bufferByteLimit(
                             division.getRaftServer().getProperties())
                     .getSize();
@@ -274,7 +275,15 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         public long getHeartbeatWaitTimeMs() {
-            return owesCommit() ? 0 : super.getHeartbeatWaitTimeMs();
+            return owesCommit() ? 0 : Math.min(super.getHeartbeatWaitTimeMs(), pacedHeartbeatWaitMillis());
+        }
+
+        /** Ratis' rule, with the node's pace in place of the election timeout. */
+        private long pacedHeartbeatWaitMillis() {
+            long due = heartbeats.dueMillis();
+            return Math.max(
+                    due - silenceMillis(),
+                    due / 2 - getFollower().getLastHeartbeatSendTime().elapsedTimeMs());
         }
 
         private boolean sendsOnlyHeartbeats() {
@@ -394,8 +403,7 @@ public final class PromptAppenders implements RpcType {
             return last == shared ? own : last;
         }
 
-        @Override
-        public long ownSilenceMillis() {
+        private long ownSilenceMillis() {
             return ownAnswer().elapsedTimeMs();
         }
 

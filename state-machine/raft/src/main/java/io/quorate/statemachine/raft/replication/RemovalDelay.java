@@ -25,9 +25,11 @@ final class RemovalDelay {
     private final RaftServer.Division leader;
     private final RaftPeerId follower;
     private final Senders senders;
+    private final long delayNanos;
     private volatile Optional<Joint> pending = Optional.empty();
 
-    RemovalDelay(RaftServer.Division leader, RaftPeerId follower, Senders senders) {
+    RemovalDelay(RaftServer.Division leader, RaftPeerId follower, Senders senders, Duration delay) {
+        this.delayNanos = delay.toNanos();
         this.leader = leader;
         this.follower = follower;
         this.senders = senders;
@@ -63,8 +65,7 @@ final class RemovalDelay {
 
     private void note(long index, RaftConfigurationProto configuration) {
         if (removesFollower(configuration) && !isComplete(index)) {
-            long delayNanos =
-                    Duration.ofMillis(leader.properties().maxRpcTimeoutMs()).toNanos();
+
             pending = Optional.of(new Joint(index, configuration.getPeersList(), System.nanoTime() + delayNanos));
         }
     }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.raft.group;
 
-import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TestSettings;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
 import io.quorate.statemachine.raft.replication.PromptAppenders;
@@ -67,7 +66,7 @@ class RatisConnectionsTest {
                 parameters,
                 new SharedHeartbeats(
                         new ClusterId(UUID.randomUUID()),
-                        RatisSettings.lan().electionTimeoutMin(),
+                        Duration.ofMillis(150),
                         (address, heartbeat) -> new CompletableFuture<>()));
         return RaftServer.newBuilder()
                 .setServerId(peer("a", "127.0.0.1:1").getId())

@@ -66,11 +66,6 @@ class SharedHeartbeatsTest {
         }
 
         @Override
-        public long ownSilenceMillis() {
-            return silence;
-        }
-
-        @Override
         public boolean isQuiet() {
             if (closed) {
                 throw new IllegalStateException("the log is closed");
@@ -159,14 +154,11 @@ class SharedHeartbeatsTest {
     }
 
     @Test
-    void aFormerFollowerIsNotSpokenForAndSaysNothingOfItsNode() {
+    void aFormerFollowerIsNotSpokenFor() {
         Follower former = follower("a", 1);
-        assertThat(heartbeats.isHeardFrom("a", Duration.ofMillis(PERIOD + 1))).isTrue();
-        assertThat(heartbeats.isHeardFrom("a", Duration.ofMillis(PERIOD))).isFalse();
-        assertThat(heartbeats.isHeardFrom("b", Duration.ofDays(1))).isFalse();
+
         heartbeats.remove(former);
         heartbeats.look();
         assertThat(sent).isEmpty();
-        assertThat(heartbeats.isHeardFrom("a", Duration.ofDays(1))).isFalse();
     }
 }

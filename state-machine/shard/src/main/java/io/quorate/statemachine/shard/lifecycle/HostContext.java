@@ -60,6 +60,11 @@ public final class HostContext implements EngineContext {
     }
 
     @Override
+    public Duration pace() {
+        return host.settings().pace();
+    }
+
+    @Override
     public Duration sendDelay() {
         return host.settings().sendDelay();
     }

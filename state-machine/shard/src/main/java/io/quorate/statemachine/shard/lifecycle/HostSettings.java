@@ -22,6 +22,7 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
  * The settings of a {@link ShardHost}; the internal form of the public {@code HostConfig}, which explains and checks them.
  *
  * @param applications creates an application by name, or throws {@link IllegalArgumentException}
+ * @param pace see {@link io.quorate.wal.engine.EngineContext#pace}
  * @param tick how often deadlines are checked
  * @param kept creates one shard's rule for how much log stays before a checkpoint
  * @param connect opens a channel to another node, with this node's TLS
@@ -41,6 +42,7 @@ public record HostSettings(
         InstantSource wallClock,
         WriteLimits limits,
         Duration electionTimeout,
+        Duration pace,
         Duration sendDelay,
         Duration tick,
         Supplier<KeptLog> kept,
