@@ -3,11 +3,12 @@ package io.quorate.server.api;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
@@ -21,13 +22,18 @@ import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** Writes responses, and reads requests strictly: an unknown, repeated or mistyped field is refused by name. */
 final class ApiJson {
-    private static final JsonMapper MAPPER = JsonMapper.builder()
+    private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
+                    // A table of field names would keep those of every request.
+                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                    .build())
             .defaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
             .defaultSetterInfo(JsonSetter.Value.forContentNulls(Nulls.FAIL))
@@ -39,7 +45,7 @@ final class ApiJson {
             .build();
 
     /** A number is not accepted as data, because its text would change: 1.10 would be stored as 1.1. */
-    private static final ObjectMapper DATA_MAPPER = MAPPER.copy()
+    static final ObjectMapper DATA_MAPPER = MAPPER.copy()
             .rebuild()
             .withCoercionConfig(
                     LogicalType.Textual, text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
@@ -75,14 +81,15 @@ final class ApiJson {
         if (!call.header("Content-Type").orElse("").matches("(?i)application/json\\s*(;.*)?")) {
             throw new HttpProblem(415, "UNSUPPORTED_MEDIA_TYPE", "send the body with Content-Type: application/json");
         }
-        try {
-            String text = ByteEncoding.strictUtf8(call.body())
-                    .orElseThrow(() -> HttpProblem.invalid("the body is not UTF-8"));
-            JsonNode json = mapper.readTree(text.startsWith("\uFEFF") ? text.substring(1) : text);
-            if (!json.isObject()) {
-                throw HttpProblem.invalid("the body must be a JSON object");
-            }
-            return mapper.treeToValue(json, type);
+        return decode(call.body(), type, mapper);
+    }
+
+    static <T> T decode(Bytes body, Class<T> type, ObjectMapper mapper) {
+        String text = ByteEncoding.strictUtf8(body).orElseThrow(() -> HttpProblem.invalid("the body is not UTF-8"));
+        String json = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        try (JsonParser parser = mapper.createParser(json)) {
+            JsonLimits.check(parser);
+            return mapper.readValue(json, type);
         } catch (UnrecognizedPropertyException e) {
             throw HttpProblem.invalid(
                     "unknown field '" + e.getPropertyName() + "'; the fields are " + e.getKnownPropertyIds());
@@ -93,6 +100,8 @@ final class ApiJson {
                             : "field '" + fieldOf(e) + "' has the wrong type or is out of range");
         } catch (JsonProcessingException e) {
             throw HttpProblem.invalid("the body is not valid JSON: " + e.getOriginalMessage());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read a body that is in memory", e);
         }
     }
 

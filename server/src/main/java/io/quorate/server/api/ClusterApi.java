@@ -39,6 +39,8 @@ public final class ClusterApi implements NodeModule {
     /** Opened by the first request, so that a node whose API is unused pays nothing for it. */
     private volatile Optional<ClusterGateway> gateway = Optional.empty();
 
+    private final BodyDecoders decoders = new BodyDecoders(Runtime.getRuntime().maxMemory());
+
     private interface Operation {
         HttpReply answer(ClusterGateway cluster, HttpCall call);
     }
@@ -163,7 +165,11 @@ public final class ClusterApi implements NodeModule {
             String method, String path, AccessRole role, Lane lane, Set<String> parameters, DataOperation operation) {
         return HttpRoute.async(method, PREFIX + path, Optional.of(role), lane, parameters, call -> gatewayAsync(call)
                 .thenCompose(cluster -> cluster.target(call))
-                .thenCompose(shard -> operation.answer(shard, call))
+                .thenCompose(shard -> call.body().length() <= BodyDecoders.LARGE_BYTES
+                        ? operation.answer(shard, call)
+                        : CompletableFuture.completedFuture(call)
+                                .thenComposeAsync(
+                                        large -> operation.answer(shard, large), decoders.on(call.executor())))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ApiErrors.translate(failure))));
     }
 

@@ -163,9 +163,14 @@ public final class HttpCall {
         if (request.getLength() > limit) {
             throw BodyReader.tooLarge(limit);
         }
+        return bodyBytes(limit);
+    }
+
+    /** Returns the declared length of the body, or the limit if the length is greater or unknown. */
+    int bodyBytes(int limit) {
         return request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)
                 ? limit
-                : (int) Math.max(0, request.getLength());
+                : (int) Math.max(0, Math.min(limit, request.getLength()));
     }
 
     CompletableFuture<Void> readBody() {

@@ -32,6 +32,9 @@ public final class WalEndpoint {
     /** Of senders that have shown the key, one for each shard at most. The pages have the other threads. */
     static final int MOST_AT_ONCE = 24;
 
+    /** The most bytes of the bodies of those requests together. */
+    static final int MAX_TOTAL_BYTES = 48 << 20;
+
     private static final Duration PATIENCE = Duration.ofMillis(4500);
     /** For a body that keeps arriving over a slow link. One that stalls ends at the server's idle timeout. */
     private static final Duration BODY_TIMEOUT = Duration.ofHours(2);
@@ -40,6 +43,7 @@ public final class WalEndpoint {
     public static final WalEndpoint CLOSED = new WalEndpoint(Optional.empty(), Optional::empty);
 
     private final Semaphore room = new Semaphore(MOST_AT_ONCE);
+    private final Semaphore memory = new Semaphore(MAX_TOTAL_BYTES);
     private final Optional<ShipSeal> seal;
     private final Supplier<Optional<ShipService>> service;
 
@@ -69,6 +73,14 @@ public final class WalEndpoint {
         if (!room.tryAcquire()) {
             return text(503, MOST_AT_ONCE + " requests are being answered; try again");
         }
+        int bytes = call.bodyBytes(MOST_BYTES);
+        if (!memory.tryAcquire(bytes)) {
+            room.release();
+            return text(
+                    503,
+                    "a body of up to " + bytes + " bytes does not fit into the " + MAX_TOTAL_BYTES
+                            + " bytes that all requests share; try again");
+        }
         try {
             HttpReply answer = takeOne(call, headers, call.read(MOST_BYTES + 1, BODY_TIMEOUT));
             return answer.with(
@@ -77,6 +89,7 @@ public final class WalEndpoint {
                             .signAnswer(
                                     headers.apply(ShipSeal.NONCE), answer.body().toArray()));
         } finally {
+            memory.release(bytes);
             room.release();
         }
     }
