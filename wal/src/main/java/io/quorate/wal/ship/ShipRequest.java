@@ -49,6 +49,17 @@ public record ShipRequest(ShardId shard, long epoch, long token, Lsn current, Lo
         this(shard, 0, token, current, record, false);
     }
 
+    /** Returns the most bytes that decoding the record's payload allocates for decompression. */
+    public int uncompressedBytes() {
+        int declared =
+                switch (record.kind()) {
+                    case SHIPPED -> ShippedEntries.declaredBytes(record.payload());
+                    case STATE -> ShippedState.declaredBytes(record.payload());
+                    default -> 0;
+                };
+        return Math.max(0, declared);
+    }
+
     /** The form that {@link #decode} reads. */
     public Bytes encode() {
         Bytes head = head();

@@ -90,6 +90,11 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
         return Bytes.wrap(bytes);
     }
 
+    /** Returns the length that encoded entries declare for their uncompressed form, without checking it. */
+    static int declaredBytes(Bytes bytes) {
+        return bytes.length() < HEADER_BYTES ? 0 : bytes.intAt(8);
+    }
+
     /** Whether there are no entries in what {@link #encode} gave. */
     public static boolean asksOnly(Bytes bytes) {
         return bytes.length() >= HEADER_BYTES && bytes.intAt(8) == 0;

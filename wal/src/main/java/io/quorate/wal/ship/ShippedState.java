@@ -130,6 +130,11 @@ public record ShippedState(Copy copy, int number, boolean last, boolean appends,
         return out.toBytes();
     }
 
+    /** Returns the length that an encoded part declares for its uncompressed rows, without checking it. */
+    static int declaredBytes(Bytes bytes) {
+        return bytes.length() < HEADER_BYTES ? 0 : bytes.intAt(36);
+    }
+
     /** @throws CorruptFormatException if it is not intact, or of a newer build */
     public static ShippedState decode(Bytes bytes) {
         if (bytes.length() < HEADER_BYTES || bytes.at(0) != VERSION || (bytes.at(3) & ~3) != 0) {

@@ -3,6 +3,7 @@ package io.quorate.statemachine.client;
 import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.AppendConditions;
 import io.quorate.statemachine.client.core.Query;
+import io.quorate.statemachine.client.core.ReadAnswer;
 import io.quorate.statemachine.client.core.ShardAction;
 import io.quorate.statemachine.client.core.ShardCore;
 import io.quorate.statemachine.client.core.ShardEvent;
@@ -243,7 +244,7 @@ final class ShardHandle implements ShardClient {
             } else if (action instanceof ShardAction.Finish finish) {
                 loop.finishAppends(finish.appends());
             } else if (action instanceof ShardAction.Ask ask) {
-                loop.connect(ask.address()).ask(this, ask.queries(), loop.now());
+                ask(ask);
                 sent = true;
             } else if (action instanceof ShardAction.FinishReads finish) {
                 loop.finishQueries(finish.queries());
@@ -302,6 +303,23 @@ final class ShardHandle implements ShardClient {
         if (!fit.isEmpty()) {
             connection.send(this, fit, loop.now());
         }
+    }
+
+    /** Refuses queries that the node would not read, because they would end the stream and all other requests on it. */
+    private void ask(ShardAction.Ask ask) {
+        NodeConnection connection = loop.connect(ask.address());
+        int max = connection.maxRecordBytes();
+        List<Query> fit = ask.queries();
+        if (fit.stream().anyMatch(query -> query.bytes().length() > max)) {
+            List<Query> large =
+                    fit.stream().filter(query -> query.bytes().length() > max).toList();
+            ReadAnswer refusal = new ReadAnswer.Refused(
+                    RejectReason.TOO_LARGE, "node " + ask.address() + " takes queries of " + max + " bytes at most");
+            loop.later(() -> step(new ShardEvent.QueriesAnswered(
+                    ask.address(), large, Collections.nCopies(large.size(), refusal), Optional.empty())));
+            fit = fit.stream().filter(query -> query.bytes().length() <= max).toList();
+        }
+        connection.ask(this, fit, loop.now());
     }
 
     /** Answers the appends that a node could not read, and returns the others. */

@@ -39,6 +39,9 @@ import java.util.UUID;
  * <p>Records of all groups follow the frames, in order.
  */
 public final class RequestCodec {
+    /** The most appends, queries and other requests of one message. */
+    public static final int MAX_REQUESTS = 65_536;
+
     private static final UUID NIL = new UUID(0, 0);
 
     private static final int HELLO = 1;
@@ -141,29 +144,55 @@ public final class RequestCodec {
     }
 
     /**
-     * Decodes a message; records are checked by their own checksums. Shares the message's array.
+     * Decodes a message; records are checked by their own checksums. A group or query shares the message's array only if it is
+     * most of the message, so one that waits long keeps little more than its own bytes.
      *
-     * @throws CorruptFormatException if it is not a whole, intact message of a known version
+     * @throws CorruptFormatException if it is not a whole, intact message of a known version, or has too many requests
      */
     public static List<ClientRequest> decode(Bytes message) {
         Envelope.Opened opened = Envelope.open(message, Envelope.REQUESTS);
         Decoder records = new Decoder("records of a message", opened.records());
-        List<ClientRequest> requests = opened.read("request", in -> decode(in, records));
+        Allowance allowance = new Allowance(message.length());
+        List<ClientRequest> requests = opened.read("request", in -> decode(in, records, allowance));
         records.end();
         return requests;
     }
 
-    private static ClientRequest decode(Decoder in, Decoder records) {
+    /** Limits the objects that one message becomes, and the memory that each keeps. */
+    private static final class Allowance {
+        private final int messageBytes;
+        private long requests;
+
+        Allowance(int messageBytes) {
+            this.messageBytes = messageBytes;
+        }
+
+        /** Counts requests before they are decoded. */
+        void count(long more) {
+            requests += Math.max(0, more);
+            if (requests > MAX_REQUESTS) {
+                throw new CorruptFormatException(
+                        "a message of at least " + requests + " requests is above the limit of " + MAX_REQUESTS);
+            }
+        }
+
+        Bytes keep(Bytes part) {
+            return part.length() < messageBytes - messageBytes / 4 ? part.compact() : part;
+        }
+    }
+
+    private static ClientRequest decode(Decoder in, Decoder records, Allowance allowance) {
+        allowance.count(1);
         int type = in.u8();
         switch (type) {
             case HELLO:
                 return decodeHello(in);
             case APPENDS:
-                return decodeAppends(in, records);
+                return decodeAppends(in, records, allowance);
             case QUERIES:
-                return decodeQueries(in, Optional.empty());
+                return decodeQueries(in, Optional.empty(), allowance);
             case BOUND_QUERIES:
-                return decodeQueries(in, Optional.of(in.uuid()));
+                return decodeQueries(in, Optional.of(in.uuid()), allowance);
             case LOCATE:
                 return new Locate(in.u64(), new ShardId(in.text16()));
             case PING:
@@ -183,15 +212,21 @@ public final class RequestCodec {
         return id.equals(NIL) ? Optional.empty() : Optional.of(id);
     }
 
-    private static AppendGroup decodeAppends(Decoder in, Decoder records) {
+    private static AppendGroup decodeAppends(Decoder in, Decoder records, Allowance allowance) {
         long firstId = in.u64();
         ShardId shard = new ShardId(in.text16());
         Optional<UUID> life = optional(in.uuid());
         WriteConcern concern = decodeConcern(in);
         int timeoutMillis = in.i32();
         int count = in.i32();
+        allowance.count(count - 1L);
         return new AppendGroup(
-                firstId, shard, life, concern, timeoutMillis, decodeRecords(count, records.raw(in.i32())));
+                firstId,
+                shard,
+                life,
+                concern,
+                timeoutMillis,
+                decodeRecords(count, allowance.keep(records.raw(in.i32()))));
     }
 
     private static List<LogRecord> decodeRecords(int count, Bytes group) {
@@ -211,12 +246,14 @@ public final class RequestCodec {
         return records;
     }
 
-    private static QueryGroup decodeQueries(Decoder in, Optional<UUID> life) {
+    private static QueryGroup decodeQueries(Decoder in, Optional<UUID> life, Allowance allowance) {
         long firstId = in.u64();
         ShardId shard = new ShardId(in.text16());
         ReadConsistency consistency = decodeConsistency(in);
         int timeoutMillis = in.i32();
-        List<Bytes> queries = in.repeat(in.i32(), Decoder::bytes32);
+        int count = in.i32();
+        allowance.count(count - 1L);
+        List<Bytes> queries = in.repeat(count, query -> allowance.keep(query.bytes32()));
         return new QueryGroup(firstId, shard, consistency, timeoutMillis, queries, life);
     }
 

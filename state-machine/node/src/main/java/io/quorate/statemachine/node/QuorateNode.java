@@ -45,6 +45,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
 import io.quorate.statemachine.service.ChunkService;
 import io.quorate.statemachine.service.ClientService;
+import io.quorate.statemachine.service.PortLimits;
 import io.quorate.statemachine.service.QuorateServices;
 import io.quorate.statemachine.service.ServedNode;
 import io.quorate.statemachine.service.ShipService;
@@ -464,12 +465,15 @@ public final class QuorateNode implements AutoCloseable {
 
     private GrpcServices.Customizer services(ClusterId cluster, RatisShardHost shards) {
         ServedNode self = new ServedNode(cluster, identity().peer());
-        ClientService clients =
-                new ClientService(self, shards, new InformedLocator(shards.shards()), StreamLimits.DEFAULT);
+        ClientService clients = new ClientService(self, shards, new InformedLocator(shards.shards()), limits());
         client.attach(clients);
         QuorateServices services =
                 new QuorateServices(clients, standbysOf(shards), new ChunkService(self, chunks), operations);
         return (server, types) -> guard(services.customize(server, types));
+    }
+
+    private StreamLimits limits() {
+        return StreamLimits.DEFAULT.admitting(config.raft().batches().maxBatchBytes());
     }
 
     private NettyServerBuilder guard(NettyServerBuilder server) {
@@ -560,7 +564,10 @@ public final class QuorateNode implements AutoCloseable {
 
     private ShipService standbysOf(RatisShardHost shards) {
         return new ShipService(
-                shards, shards.preloads()::take, shard -> shards.shards().authority().facts().of(shard).stream()
+                shards,
+                limits(),
+                shards.preloads()::take,
+                shard -> shards.shards().authority().facts().of(shard).stream()
                         .filter(fact -> !fact.current().containsKey(identity().peer()))
                         .flatMap(fact -> shards.shards().addresses().peers().stream()
                                 .filter(peer -> fact.current().containsKey(peer.id())))
@@ -621,7 +628,11 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private synchronized void serveOperators() throws IOException {
-        waiting = GrpcWiring.serve(config.listen(), config.tls(), new AdminService(operations), this::guard);
+        waiting = GrpcWiring.serve(
+                config.listen(),
+                config.tls(),
+                new AdminService(operations),
+                server -> guard(PortLimits.of(limits()).install(server)));
     }
 
     @Override

@@ -25,6 +25,7 @@ public final class AdminService implements BindableService {
     private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
 
     private final AdminHandler handler;
+    private final ArgumentBudget arguments = new ArgumentBudget();
 
     public AdminService(AdminHandler handler) {
         this.handler = Objects.requireNonNull(handler, "handler");
@@ -43,13 +44,13 @@ public final class AdminService implements BindableService {
         AdminCall request = AdminCall.decode(message);
         CompletableFuture<Bytes> done;
         try {
-            done = CallAccess.of(call)
+            done = arguments.run(request.json(), () -> CallAccess.of(call)
                     .map(access -> handler.callAs(access.caller(), request.operation(), request.json()))
                     .orElseGet(() -> handler.call(
                             request.operation(),
                             request.json(),
                             principal(call),
-                            CallAccess.addressOf(call.getAttributes())));
+                            CallAccess.addressOf(call.getAttributes()))));
         } catch (RuntimeException refused) {
             done = CompletableFuture.failedFuture(refused);
         }

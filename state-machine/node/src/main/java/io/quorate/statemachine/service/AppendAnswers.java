@@ -5,6 +5,7 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.wire.ClientRequest.AppendGroup;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** Waits for the outcomes of a group of appends, and passes each on once. */
@@ -14,6 +15,7 @@ final class AppendAnswers implements AppendListener {
     private final AppendGroup group;
     private final Consumer<Answer> answers;
     private final boolean[] answered;
+    private final AtomicInteger unanswered;
 
     AppendAnswers(ServedShards served, HostedShard shard, AppendGroup group, Consumer<Answer> answers) {
         this.served = served;
@@ -21,6 +23,13 @@ final class AppendAnswers implements AppendListener {
         this.group = group;
         this.answers = answers;
         this.answered = new boolean[group.records().size()];
+        this.unanswered = new AtomicInteger(answered.length);
+    }
+
+    /** Returns the room that a group takes until its last append is answered. */
+    static long room(AppendGroup group) {
+        return RequestHandler.bytes(group)
+                + (long) ServedShards.REQUEST_BYTES * group.records().size();
     }
 
     @Override
@@ -29,7 +38,9 @@ final class AppendAnswers implements AppendListener {
             throw new IllegalStateException("append " + position + " of a group is answered twice, now by " + outcome);
         }
         int credit = group.records().get(position).length();
-        served.giveRoomBack(credit);
+        if (unanswered.decrementAndGet() == 0) { // The records share one array.
+            served.giveRoomBack(room(group));
+        }
         answers.accept(new Answer.Appended(group.firstId() + position, credit, shard, outcome));
     }
 

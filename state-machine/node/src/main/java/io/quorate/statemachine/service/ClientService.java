@@ -2,7 +2,9 @@ package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.statemachine.net.memory.CallMemory;
 import io.quorate.statemachine.wire.WireMessage;
+import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
@@ -22,11 +24,16 @@ public final class ClientService implements BindableService {
     @Override
     public ServerServiceDefinition bindService() {
         return ServerServiceDefinition.builder(QuorateMethods.CLIENT_SERVICE)
-                .addMethod(QuorateMethods.STREAM, (call, headers) -> open(call))
+                .addMethod(
+                        QuorateMethods.STREAM, (call, headers) -> new ClientStream(call, served, CallMemory.current()))
                 .build();
     }
 
+    StreamLimits limits() {
+        return served.limits();
+    }
+
     ServerCall.Listener<WireMessage> open(ServerCall<WireMessage, WireMessage> call) {
-        return new ClientStream(call, served);
+        return new ClientStream(call, served, Optional.empty());
     }
 }

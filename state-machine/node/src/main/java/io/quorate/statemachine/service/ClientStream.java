@@ -1,6 +1,7 @@
 package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.concurrent.DeferredWakeups;
+import io.quorate.statemachine.net.memory.CallMemory;
 import io.quorate.statemachine.wire.ClientRequest;
 import io.quorate.statemachine.wire.RequestCodec;
 import io.quorate.statemachine.wire.ResponseCodec;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -33,12 +35,21 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
     /** Answers of one message, at most, unless a single one is larger. */
     private static final int MAX_ANSWER_BYTES = 1 << 20;
 
+    /** The estimated memory of an answer's objects. */
+    private static final int ANSWER_BYTES = 256;
+
     private final ServerCall<WireMessage, WireMessage> call;
     private final ServedShards shards;
     private final StreamLimits limits;
     private final RequestHandler handler;
     private final AnswerQueue queue = new AnswerQueue();
     private final ResultRoom results;
+    /** Empty for a client in this process. */
+    private final Optional<CallMemory> memory;
+    /** The memory of answers that the client has yet to read, without that of the results. */
+    private final AtomicLong unreadBytes = new AtomicLong();
+    /** Whether the transport has answers that it cannot send yet. */
+    private volatile boolean lagging;
 
     /** The stream's event loop, once it is known; it serializes writes without contention. */
     private volatile Optional<Executor> loop = Optional.empty();
@@ -51,12 +62,17 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
     private volatile int outstanding;
 
     private long outstandingBytes;
+    /** The results, and the other bytes, of the messages that were written since the transport was last ready. */
+    private long sentResultBytes;
+
+    private long sentOtherBytes;
     private boolean paused;
     private boolean greeted;
     private boolean halfClosed;
     private volatile boolean closed;
 
-    ClientStream(ServerCall<WireMessage, WireMessage> call, ServedShards shards) {
+    ClientStream(ServerCall<WireMessage, WireMessage> call, ServedShards shards, Optional<CallMemory> memory) {
+        this.memory = memory;
         this.call = call;
         this.shards = shards;
         this.limits = shards.limits();
@@ -118,8 +134,45 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
 
     /** Called by any thread, once for each request. */
     private void answer(Answer answer) {
-        if (!closed && queue.add(answer)) {
+        if (closed) {
+            return;
+        }
+        unreadBytes.addAndGet(memoryOf(answer));
+        if (queue.add(answer)) {
             DeferredWakeups.wake(this::wakeWriter);
+        } else if (lagging) {
+            chargeUnread();
+        }
+    }
+
+    private static long memoryOf(Answer answer) {
+        return ANSWER_BYTES + (answer instanceof Answer.Found ? 0 : answer.bytes());
+    }
+
+    /** Keeps what the transport holds on the accounts until it is ready again. The caller holds the lock. */
+    private boolean isReady() {
+        boolean ready = call.isReady();
+        if (ready && sentOtherBytes + sentResultBytes > 0) {
+            results.giveBack(sentResultBytes);
+            unreadBytes.addAndGet(-sentOtherBytes);
+            sentResultBytes = 0;
+            sentOtherBytes = 0;
+        }
+        return ready;
+    }
+
+    private void setLagging(boolean lags) {
+        if (lags || lagging) {
+            lagging = lags;
+            memory.ifPresent(account -> shards.setLagging(account, lags));
+            chargeUnread();
+        }
+    }
+
+    private void chargeUnread() {
+        // A monitor of its own keeps the updates in order, and the shards' threads away from the stream's lock.
+        synchronized (unreadBytes) {
+            memory.ifPresent(account -> account.unread(lagging ? unreadBytes.get() : 0));
         }
     }
 
@@ -148,8 +201,13 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
     private void write() {
         boolean resume = false;
         synchronized (lock) {
-            while (!closed && call.isReady() && !nextAnswers().isEmpty()) {
+            boolean ready = !closed && isReady();
+            while (ready && !nextAnswers().isEmpty()) {
                 writeMessage();
+                ready = !closed && isReady();
+            }
+            if (!closed) {
+                setLagging(!ready);
             }
             if (paused && !closed && outstanding < limits.maxRequests() && outstandingBytes < limits.maxBytes()) {
                 paused = false;
@@ -180,18 +238,21 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
         long bytes = 0;
         long credit = 0;
         long found = 0;
+        long held = 0;
         while (end < unwritten.size() && (end == 0 || bytes + unwritten.get(end).bytes() <= MAX_ANSWER_BYTES)) {
             bytes += unwritten.get(end).bytes();
             credit += unwritten.get(end).credit();
             found += unwritten.get(end) instanceof Answer.Found result ? result.bytes() : 0;
+            held += memoryOf(unwritten.get(end));
             end++;
         }
         List<Answer> batch = unwritten.subList(0, end);
         List<ServerResponse> responses = AnswerRuns.fold(batch);
-        call.sendMessage(ResponseCodec.encode(responses));
-        if (found > 0) {
-            results.giveBack(found);
-        }
+        WireMessage message = ResponseCodec.encode(responses);
+        call.sendMessage(message);
+        sentResultBytes += found;
+        sentOtherBytes += message.length() - found;
+        unreadBytes.addAndGet(message.length() - found - held);
         outstanding -= batch.size();
         outstandingBytes -= bytes + credit;
         batch.clear();
@@ -204,8 +265,13 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
                 if (!status.isOk()) {
                     LOG.warn("client stream is closed: {}", status.getDescription());
                 }
+                if (lagging || !call.isReady()) {
+                    // The transport keeps its answers until the client has read them, and then calls onComplete.
+                    setLagging(true);
+                } else {
+                    results.close();
+                }
                 call.close(status, new Metadata());
-                results.close();
             }
         }
     }
@@ -225,6 +291,12 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
             closed = true;
             unwritten.clear();
             results.close();
+            setLagging(false);
         }
+    }
+
+    @Override
+    public void onComplete() {
+        onCancel();
     }
 }

@@ -34,6 +34,6 @@ public final class QuorateServices implements GrpcServices.Customizer {
             builder.addService(admin);
         }
         builder.callExecutor(new EventLoopCalls());
-        return builder;
+        return PortLimits.of(clients.limits()).install(builder);
     }
 }

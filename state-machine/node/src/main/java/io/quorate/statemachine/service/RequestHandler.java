@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
 final class RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
     private static final int PROTOCOL = Hello.FENCES;
+    /** A query keeps its room even if its client has left. A client that is still waiting asks again. */
+    private static final int MAX_QUERY_MILLIS = 60_000;
 
     private final ServedShards served;
     private final ResultRoom results;
@@ -138,7 +140,7 @@ final class RequestHandler {
                         identity.self(),
                         limits.maxRequests(),
                         limits.maxBytes(),
-                        limits.maxMessageBytes()));
+                        limits.maxRequestBytes()));
     }
 
     private Optional<String> denial(AccessRole needed, String action, ShardId shard) {
@@ -247,7 +249,7 @@ final class RequestHandler {
     private void handleAppends(AppendGroup group) {
         AccessRole needed = group.shard().equals(ShardId.METADATA) ? AccessRole.NODE : AccessRole.WRITER;
         Target target = find(group.shard(), group.life(), denial(needed, "appending to shard", group.shard()));
-        boolean room = target.shard().isPresent() && served.takeRoom(bytes(group));
+        boolean room = target.shard().isPresent() && served.takeRoom(AppendAnswers.room(group));
         if (room) {
             HostedShard shard = target.shard().get();
             AppendAnswers pending = new AppendAnswers(served, shard, group, answers);
@@ -312,14 +314,14 @@ final class RequestHandler {
                 group.shard(),
                 group.life(),
                 routes ? Optional.empty() : denial(needed, "reading shard", group.shard()));
-        Duration timeout = Duration.ofMillis(group.timeoutMillis());
+        Duration timeout = Duration.ofMillis(Math.min(group.timeoutMillis(), MAX_QUERY_MILLIS));
         long id = group.firstId();
         for (Bytes query : group.queries()) {
             if (target.shard().isEmpty()) {
                 refuse(id, query.length(), target.reason(), target.message());
             } else if (results.isFull()) {
                 refuse(id, query.length(), RejectReason.QUEUE_FULL, unread());
-            } else if (!served.takeRoom(query.length())) {
+            } else if (!served.takeRoom(query.length() + ServedShards.REQUEST_BYTES)) {
                 refuse(id, query.length(), RejectReason.QUEUE_FULL, full());
             } else {
                 HostedShard shard = target.shard().get();
@@ -352,7 +354,7 @@ final class RequestHandler {
 
         @Override
         public void accept(QueryResult result, Throwable failure) {
-            served.giveRoomBack(credit);
+            served.giveRoomBack(credit + ServedShards.REQUEST_BYTES);
             if (failure != null) {
                 refuse(Completions.cause(failure));
             } else if (result.value().length() > served.limits().maxMessageBytes() - 1024) {

@@ -28,7 +28,7 @@ final class ResultRoom {
         return true;
     }
 
-    /** A result was given to the transport. */
+    /** The transport has sent a result. */
     synchronized void giveBack(long length) {
         if (!closed) {
             bytes -= length;

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
@@ -24,6 +25,12 @@ import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 public final class ShipService implements BindableService {
     /** For a standby's group to commit. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** Batches of up to this size, which include those of the default size, never wait for others. */
+    private static final int SMALL_BYTES = 512 << 10;
+
+    private final int maxUncompressedBytes;
+    /** One permit for each uncompressed byte that is being decoded, since the objects take many times that. */
+    private final Semaphore decoding;
 
     private final ShardDirectory shards;
     private final Function<ShardId, List<String>> members;
@@ -31,14 +38,17 @@ public final class ShipService implements BindableService {
 
     /** @param preloads take what is for a shard that is not founded yet; empty if there is no such shard */
     public ShipService(ShardDirectory shards, Function<ShipRequest, Optional<ShipAnswer>> preloads) {
-        this(shards, preloads, shard -> List.of());
+        this(shards, StreamLimits.DEFAULT, preloads, shard -> List.of());
     }
 
     /** @param members returns the addresses of a shard's members, so that a primary finds a standby that has moved to other nodes */
     public ShipService(
             ShardDirectory shards,
+            StreamLimits limits,
             Function<ShipRequest, Optional<ShipAnswer>> preloads,
             Function<ShardId, List<String>> members) {
+        this.maxUncompressedBytes = limits.maxInboundBytes();
+        this.decoding = new Semaphore(maxUncompressedBytes, true);
         this.members = members;
         this.shards = Objects.requireNonNull(shards, "shards");
         this.preloads = Objects.requireNonNull(preloads, "preloads");
@@ -46,6 +56,24 @@ public final class ShipService implements BindableService {
 
     /** What becomes of a request; of several calls, one after the other, in their order. Blocks while a preload applies it. */
     public CompletableFuture<ShipAnswer> take(ShipRequest request) {
+        int bytes = request.uncompressedBytes();
+        if (bytes > maxUncompressedBytes) {
+            return CompletableFuture.completedFuture(ShipAnswer.refused(
+                    RejectReason.TOO_LARGE,
+                    "a batch of " + bytes + " uncompressed bytes is above the limit of " + maxUncompressedBytes));
+        }
+        if (bytes <= SMALL_BYTES) {
+            return deliver(request);
+        }
+        decoding.acquireUninterruptibly(bytes);
+        try {
+            return deliver(request);
+        } finally {
+            decoding.release(bytes);
+        }
+    }
+
+    private CompletableFuture<ShipAnswer> deliver(ShipRequest request) {
         Optional<HostedShard> shard = shards.find(request.shard());
         if (shard.filter(found -> found.ordering() == Ordering.PER_ORIGIN).isPresent()) {
             return CompletableFuture.completedFuture(ShipAnswer.refused(

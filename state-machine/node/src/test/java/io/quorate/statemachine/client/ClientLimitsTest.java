@@ -2,7 +2,9 @@ package io.quorate.statemachine.client;
 
 import static io.quorate.statemachine.client.Patience.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.service.StreamLimits;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
@@ -166,6 +168,26 @@ class ClientLimitsTest {
             ShardClient orders = client.shard(TestCluster.ORDERS);
             isRejected(get(orders.append(Bytes.wrap(new byte[5000]))), RejectReason.TOO_LARGE);
             assertThat(get(orders.append(Bytes.wrap(new byte[3000])))).isInstanceOf(Committed.class);
+        }
+    }
+
+    @Test
+    void oversizedRequestsAreTooLargeAndTheirNeighboursSucceed() throws Exception {
+        Bytes oversized = Bytes.wrap(new byte[20 << 20]);
+        try (TestCluster cluster = TestCluster.of(1);
+                QuorateClient client = cluster.client()) {
+            ShardClient orders = client.shard(TestCluster.ORDERS);
+            CompletableFuture<AppendOutcome> before = orders.append(Bytes.utf8("before"));
+            CompletableFuture<AppendOutcome> append = orders.append(oversized);
+            CompletableFuture<QueryResult> query =
+                    orders.query(oversized, ReadConsistency.EVENTUAL, ReadPreference.PRIMARY);
+            CompletableFuture<AppendOutcome> after = orders.append(Bytes.utf8("after"));
+            isRejected(get(append), RejectReason.TOO_LARGE);
+            assertThatThrownBy(query::join)
+                    .cause()
+                    .isInstanceOfSatisfying(ReadUnavailableException.class, e -> assertThat(e.reason())
+                            .isEqualTo(RejectReason.TOO_LARGE));
+            assertThat(List.of(get(before), get(after))).hasOnlyElementsOfType(Committed.class);
         }
     }
 

@@ -208,6 +208,34 @@ class ServiceStreamTest {
         }
     }
 
+    @Test
+    void aMessageWithTooManyRequestsEndsTheStream() {
+        List<Bytes> half = Collections.nCopies(RequestCodec.MAX_REQUESTS / 2, Bytes.EMPTY);
+        try (TestCluster cluster = TestCluster.of(1);
+                RawStream stream = new RawStream(cluster.nodes.get(0).address())) {
+            stream.read(10)
+                    .send(
+                            HELLO,
+                            appends(1, half.size()),
+                            new QueryGroup(
+                                    1 + half.size(), TestCluster.ORDERS, ReadConsistency.EVENTUAL, 10_000, half));
+            isClosed(stream, Status.Code.INVALID_ARGUMENT, "65537 requests is above the limit of 65536");
+        }
+    }
+
+    @Test
+    void tinyRequestsTakeRoomForTheirObjects() {
+        StreamLimits few = new StreamLimits(10_000, 1 << 20, 1 << 20, 1 << 20);
+        try (TestCluster cluster = new TestCluster(1, few);
+                RawStream stream = new RawStream(cluster.nodes.get(0).address())) {
+            cluster.shards.get(0).mode(TestShard.Mode.HOLD);
+            stream.read(1000).send(HELLO, appends(1, 1500), appends(1501, 1500));
+            await().until(() -> refused(stream) == 1500);
+            assertThat(responses(stream, RejectedRun.class))
+                    .allSatisfy(run -> assertThat(run.reason()).isEqualTo(RejectReason.QUEUE_FULL));
+        }
+    }
+
     private static int found(RawStream stream) {
         return responses(stream, ResultRun.class).stream()
                 .mapToInt(run -> run.values().size())

@@ -6,14 +6,18 @@ import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.function.Consumer;
 
-/** Turns the frames of a {@link FrameQueue} back into messages, each copied once into an array of its own. Not thread-safe. */
+/** Turns the frames of a {@link FrameQueue} back into messages, each in an array of its own that grows as they arrive. Not thread-safe. */
 final class MessageAssembler {
+    private static final int GROWTH = 4;
+
     private final byte[] header = new byte[Integer.BYTES];
     /** The message that is being filled; null between messages. */
     private byte[] message;
 
+    private int length;
     private int filled;
 
     /**
@@ -26,9 +30,8 @@ final class MessageAssembler {
         InputStream in = frame.open();
         boolean any = false;
         while (message != null || begin(in)) {
-            int read = in.readNBytes(message, filled, message.length - filled);
-            filled += read;
-            if (filled < message.length) {
+            int read = fill(in);
+            if (filled < length) {
                 return any || read > 0;
             }
             Bytes whole = Bytes.wrap(message);
@@ -39,6 +42,17 @@ final class MessageAssembler {
         return any;
     }
 
+    private int fill(InputStream in) throws IOException {
+        int before = filled;
+        while (true) {
+            filled += in.readNBytes(message, filled, message.length - filled);
+            if (filled < message.length || filled == length) {
+                return filled - before;
+            }
+            message = Arrays.copyOf(message, Math.min(length, GROWTH * filled));
+        }
+    }
+
     private boolean begin(InputStream in) throws IOException {
         int read = in.readNBytes(header, 0, header.length);
         if (read == 0) {
@@ -47,12 +61,12 @@ final class MessageAssembler {
         if (read < header.length) {
             throw new CorruptFormatException("a frame ends within the length of a message");
         }
-        int length = ByteBuffer.wrap(header).getInt();
+        length = ByteBuffer.wrap(header).getInt();
         if (length < 0 || length > EngineTransport.MAX_MESSAGE_BYTES) {
             throw new CorruptFormatException(
                     "a message announces " + length + " bytes; the limit is " + EngineTransport.MAX_MESSAGE_BYTES);
         }
-        message = new byte[length];
+        message = new byte[Math.min(length, FrameQueue.MAX_FRAME_BYTES)];
         filled = 0;
         return true;
     }

@@ -6,6 +6,7 @@ import io.quorate.statemachine.net.silence.SilenceWatch;
 import io.quorate.statemachine.net.silence.Wire;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +47,8 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Wire {
     private static final Logger log = LoggerFactory.getLogger(FrameSocket.class);
     private static final int HANDSHAKE_BYTES = 64;
     private static final int HANDSHAKE_SECONDS = 10;
+    /** A frame's array has at most this many times the bytes that have arrived, whatever length its header declares. */
+    private static final int GROWTH = 4;
 
     /** Takes the first frame, and either attaches the socket to a stream or closes it. */
     interface Handshake {
@@ -63,6 +66,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Wire {
     /** Null between frames. */
     private byte[] content;
 
+    private int contentLength;
     private int filled;
     private boolean discarding;
 
@@ -153,13 +157,17 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Wire {
                 refuse(length, limit);
                 return;
             }
-            content = new byte[length];
+            content = new byte[0];
+            contentLength = length;
             filled = 0;
         }
-        int count = Math.min(input.remaining(), content.length - filled);
+        int count = Math.min(input.remaining(), contentLength - filled);
+        if (filled + count > content.length) {
+            content = Arrays.copyOf(content, (int) Math.min(contentLength, (long) GROWTH * (filled + count)));
+        }
         input.get(content, filled, count);
         filled += count;
-        if (filled == content.length) {
+        if (filled == contentLength) {
             byte[] whole = content;
             content = null;
             if (stream == null) {
@@ -172,6 +180,11 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Wire {
                 stream.received(header.get(0), whole);
             }
         }
+    }
+
+    /** Returns the memory of the frame that is arriving. */
+    int incompleteBytes() {
+        return content == null ? 0 : content.length;
     }
 
     private void refuse(int length, int limit) {
@@ -187,6 +200,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Wire {
     /** Drops all further input. Closing with unread input would reset the connection, and could lose what was sent. */
     void discardInput() {
         discarding = true;
+        content = null;
         channel.config().setAutoRead(true);
     }
 

@@ -45,6 +45,7 @@ abstract class FrameStream<I, O> {
     /** How many messages the other end sent over gRPC; negative before its START. */
     private long expectedByGrpc = -1;
 
+    private long inboxBytes;
     private boolean endReceived;
     private boolean disconnected;
 
@@ -63,6 +64,11 @@ abstract class FrameStream<I, O> {
 
     /** Ends the gRPC call because of a failure of the frames. */
     abstract void abort(Status status);
+
+    /** Sets the memory of the frames that are incomplete or wait for the listener. The stream fails unless the result is OK. */
+    Status holding(long bytes) {
+        return Status.OK;
+    }
 
     final int maxMessageBytes() {
         return maxMessageBytes;
@@ -166,6 +172,7 @@ abstract class FrameStream<I, O> {
         }
         if (kind == FrameSocket.MESSAGE && hasPeerStarted() && !endReceived) {
             inbox.add(content);
+            inboxBytes += content.length;
         } else if (kind == FrameSocket.START && !hasPeerStarted() && content.length == Long.BYTES) {
             expectedByGrpc = ByteBuffer.wrap(content).getLong();
         } else if (kind == FrameSocket.END) {
@@ -202,16 +209,33 @@ abstract class FrameStream<I, O> {
             do {
                 while (canDeliver()) {
                     demand.decrementAndGet();
+                    inboxBytes -= inbox.element().length;
+                    holding(0); // A stream that makes progress must not look overdue.
                     onMessage(incoming.parse(new ReceivedBytes(inbox.remove())));
                 }
                 pauseWhileWaiting();
             } while (canDeliver()); // Another thread may have added demand before it saw the pause.
+            chargeBuffers();
             if ((endReceived || disconnected) && !stopped) {
                 endIfDrained();
             }
         } catch (RuntimeException | Error e) {
             listenerFailed(e);
         }
+    }
+
+    private void chargeBuffers() {
+        Status status = holding(inboxBytes + socket.incompleteBytes());
+        if (!status.isOk() && !stopped) {
+            fail(status);
+            dropInbox();
+            socket.discardInput();
+        }
+    }
+
+    /** Frees the frames of a stopped stream. Runs on the event loop. */
+    final void dropInbox() {
+        inbox.clear();
     }
 
     private boolean canDeliver() {

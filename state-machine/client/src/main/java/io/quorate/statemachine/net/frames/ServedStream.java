@@ -1,5 +1,6 @@
 package io.quorate.statemachine.net.frames;
 
+import io.quorate.statemachine.net.memory.CallMemory;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -17,6 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 final class ServedStream<Q, A> extends FrameStream<Q, A> {
     private final ServerCall<Q, A> grpc;
     private final Delivery delivery;
+    private final Optional<CallMemory> memory = CallMemory.current();
 
     private volatile ServerCall.Listener<Q> listener;
     private volatile boolean cancelled;
@@ -27,7 +29,9 @@ final class ServedStream<Q, A> extends FrameStream<Q, A> {
         super(
                 grpc.getMethodDescriptor().getRequestMarshaller(),
                 grpc.getMethodDescriptor().getResponseMarshaller(),
-                maxMessageBytes);
+                Math.min(
+                        maxMessageBytes,
+                        CallMemory.current().map(CallMemory::maxMessageBytes).orElse(maxMessageBytes)));
         this.grpc = grpc;
         this.delivery = delivery;
     }
@@ -109,8 +113,14 @@ final class ServedStream<Q, A> extends FrameStream<Q, A> {
             return;
         }
         open.discardInput();
+        dropInbox();
         Future<?> linger = open.channel().eventLoop().schedule(open::close, LINGER_SECONDS, TimeUnit.SECONDS);
         open.channel().closeFuture().addListener(done -> linger.cancel(false));
+    }
+
+    @Override
+    Status holding(long bytes) {
+        return memory.map(account -> account.holdingFrames(bytes)).orElse(Status.OK);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -88,7 +89,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeOperations implements AdminHandler {
     private static final Logger log = LoggerFactory.getLogger(NodeOperations.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            // A table of field names would keep those of every request.
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build());
     /** What a control character, or one that some viewers take for a line's end, cannot leave as it is. */
     private static final ObjectWriter ON_ONE_LINE = JSON.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
