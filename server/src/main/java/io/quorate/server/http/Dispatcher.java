@@ -35,7 +35,8 @@ final class Dispatcher {
     /** A larger request is parsed on a thread of its own, and a larger answer counts towards {@link #MAX_UNSENT_BYTES}. */
     private static final int LARGE_BYTES = 16 << 10;
 
-    private static final long MAX_UNSENT_BYTES = 128 << 20;
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+    private static final long MAX_UNSENT_BYTES = Math.min(128 << 20, HEAP_BYTES / 4);
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
 
     private final List<HttpRoute> routes;
@@ -78,7 +79,7 @@ final class Dispatcher {
         for (Lane lane : Lane.values()) {
             if (lane.maxRunning > 0) {
                 limiters.put(lane, new LaneLimiter(lane, System::nanoTime));
-                queues.put(lane, new LaneQueues(lane));
+                queues.put(lane, new LaneQueues(lane, HEAP_BYTES));
             }
         }
     }

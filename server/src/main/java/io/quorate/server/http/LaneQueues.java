@@ -92,10 +92,13 @@ final class LaneQueues {
     private int freePlaces;
     private long freeCapacity;
 
-    LaneQueues(Lane lane) {
+    /** A write is in memory several times: as a body, a command, a record and an entry. So a small heap takes fewer bodies. */
+    LaneQueues(Lane lane, long heapBytes) {
         this.shared = lane != Lane.METRICS;
         this.freePlaces = lane.maxRunning + lane.maxWaiting;
-        this.freeCapacity = lane == Lane.KEYS ? MAX_BODY_BYTES : lane.maxRunning;
+        this.freeCapacity = lane == Lane.KEYS
+                ? Math.min(MAX_BODY_BYTES, Math.max(heapBytes / 16, 4L * lane.maxBodyBytes))
+                : lane.maxRunning;
     }
 
     /** @throws HttpProblem if there is no place for the request */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class LaneQueuesTest {
     private static final int LARGE = 2 << 20;
 
-    private final LaneQueues queues = new LaneQueues(Lane.KEYS);
+    private final LaneQueues queues = new LaneQueues(Lane.KEYS, 1 << 30);
 
     private List<LaneQueues.Ticket> enter(int requests, String shard, int bytes, int maxRunning) {
         return Stream.generate(() -> queues.enter(new LaneQueues.Demand(shard, bytes, maxRunning)))
@@ -42,6 +42,15 @@ class LaneQueuesTest {
             assertThat(ticket.admitted).isCompleted();
             queues.leave(ticket);
         }
+    }
+
+    @Test
+    void aSmallHeapAdmitsFewerBodies() {
+        LaneQueues small = new LaneQueues(Lane.KEYS, 256 << 20);
+        List<LaneQueues.Ticket> writes = Stream.generate(() -> small.enter(new LaneQueues.Demand("s", LARGE, 200)))
+                .limit(20)
+                .toList();
+        assertThat(admitted(writes)).isEqualTo(4);
     }
 
     @Test
