@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -41,6 +42,7 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -51,7 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A real port with the limits of the smallest heap, and callers that never finish a request or never read an answer. */
-@Timeout(60)
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class PortLimitsTest {
     private static final int MIB = 1 << 20;
     private static final int MESSAGE_BYTES = 8 * MIB;
@@ -59,6 +61,9 @@ class PortLimitsTest {
     private static final int MAX_CALLS = 4096;
 
     private final AtomicLong nanos = new AtomicLong();
+    /** Counted at the node, because a caller learns of the end only after it has read its answers. */
+    private final AtomicInteger failedCalls = new AtomicInteger();
+
     private final PortLimits limits = new PortLimits(MESSAGE_BYTES, 0);
     private final FramePort frames = new FramePort(true, Optional.empty());
     private final List<Socket> sockets = new ArrayList<>();
@@ -135,6 +140,17 @@ class PortLimitsTest {
         frames.serve(QuorateMethods.STREAM.getFullMethodName(), Delivery.EVENT_LOOP);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .maxInboundMessageSize(64 * MIB)
+                .addStreamTracerFactory(new ServerStreamTracer.Factory() {
+                    @Override
+                    public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                        return new ServerStreamTracer() {
+                            @Override
+                            public void streamClosed(Status status) {
+                                failedCalls.addAndGet(status.isOk() ? 0 : 1);
+                            }
+                        };
+                    }
+                })
                 .callExecutor(new EventLoopCalls())
                 .addService(new AdminService((operation, json, principal) ->
                         CompletableFuture.completedFuture(Bytes.wrap(new byte[Integer.parseInt(operation)]))))
@@ -202,7 +218,7 @@ class PortLimitsTest {
 
     /** Waits until the node has ended all calls but so many, and then sees that the others' memory is freed with them. */
     private void keepsAtMost(int kept, List<Call> calls, String service) {
-        await(() -> calls.stream().filter(call -> !call.ended.isDone()).count() <= kept);
+        await(() -> calls.size() - failedCalls.get() <= kept);
         await(() -> limits.bufferedBytes(service) > 0);
         assertThat(limits.bufferedBytes(service)).isLessThanOrEqualTo(BUDGET_BYTES);
         adminCallsAreServed();
@@ -220,10 +236,12 @@ class PortLimitsTest {
     @Test
     void aMessageAboveTheLimitEndsItsCallOnGrpcAndOnFrames() throws IOException {
         Call grpc = stream().send(WireMessage.of(Bytes.wrap(new byte[MESSAGE_BYTES + 1])));
-        for (Call call : List.of(grpc, framed(MESSAGE_BYTES + 1, 0), admin(MESSAGE_BYTES, 0))) {
-            assertThat(call.ended.join().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-            assertThat(call.ended.join().getDescription()).endsWith("above the limit of " + MESSAGE_BYTES);
+        for (Call call : List.of(grpc, admin(MESSAGE_BYTES, 0))) {
+            assertThat(call.ended.join().getCode()).as("gRPC resets the stream").isEqualTo(Status.Code.CANCELLED);
         }
+        Status status = framed(MESSAGE_BYTES + 1, 0).ended.join();
+        assertThat(status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(status.getDescription()).endsWith("above the limit of " + MESSAGE_BYTES);
     }
 
     @Test
@@ -272,6 +290,8 @@ class PortLimitsTest {
         await(() -> limits.bufferedBytes(QuorateMethods.CLIENT_SERVICE) > MESSAGE_BYTES);
         nanos.addAndGet(BufferBudget.GRACE.toNanos() + 1);
         assertThat(served.takeRoom(StreamLimits.DEFAULT.maxTotalBytes() + 1)).isFalse();
+        await(() -> failedCalls.get() == 1);
+        lagging.grpc.request(Integer.MAX_VALUE);
         assertThat(lagging.ended.join().getCode()).isEqualTo(Status.Code.CANCELLED);
         assertThat(idle.finish().ended.join().getCode()).isEqualTo(Status.Code.OK);
     }
