@@ -48,6 +48,26 @@
       <testResource><directory>../client/src/test/resources</directory></testResource>
     </testResources>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>build-info</id>
+            <phase>compile</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>${project.basedir}/src/build/build-info.sh</argument>
+                <argument>${project.basedir}/../..</argument>
+                <argument>${quorate.release}</argument>
+                <argument>${project.build.outputDirectory}/io/quorate/statemachine/cluster/status/build.properties</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Test helpers of other modules, as source: a jar of tests would be missing in builds that compile none, as the launcher's. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import io.quorate.statemachine.cluster.status.BuildInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -12,7 +13,8 @@ final class Version implements IVersionProvider {
 
     @Override
     public String[] getVersion() {
-        return new String[] {"quorate " + number(), "Java " + Runtime.version()};
+        String build = "Release " + BuildInfo.CURRENT.release() + ", commit " + BuildInfo.CURRENT.commit();
+        return new String[] {"quorate " + number(), "Java " + Runtime.version(), build};
     }
 
     /** For example {@code 0.1.0}. */

@@ -102,6 +102,8 @@ final class ApiViews {
             boolean maintenance,
             boolean spare,
             String version,
+            String release,
+            String commit,
             Integer featureLevel,
             NodeUsage.Disk disk,
             NodeUsage.Writes writes) {}

@@ -105,6 +105,8 @@ final class TopologyAssembly {
                 marks.maintenance().contains(node.name()),
                 marks.spares().contains(node.name()),
                 usage.map(NodeUsage::version).orElse(null),
+                answer.flatMap(NodeStatus::release).orElse(null),
+                answer.flatMap(NodeStatus::commit).orElse(null),
                 answer.flatMap(NodeStatus::featureLevels)
                         .map(VersionRange::newest)
                         .orElse(null),

@@ -6,6 +6,7 @@ import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Timer;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.GaugeMetricFamily;
+import io.quorate.statemachine.cluster.status.BuildInfo;
 import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
@@ -78,9 +79,10 @@ public final class UsageMetrics implements NodeModule {
     List<MetricFamilySamples> collect(Collection<HostedShard> shards, MetricsLevel level) {
         GaugeMetricFamily build = new GaugeMetricFamily(
                 "quorate_build_info",
-                "Always 1; the labels name the version and its newest feature level.",
-                List.of("feature_level", "version"));
-        build.addMetric(List.of(String.valueOf(VersionSupport.FEATURE_LEVELS.newest()), version), 1);
+                "Always 1; the labels name the release, the commit, the Maven version and the newest feature level.",
+                List.of("commit", "feature_level", "release", "version"));
+        String featureLevel = String.valueOf(VersionSupport.FEATURE_LEVELS.newest());
+        build.addMetric(List.of(BuildInfo.CURRENT.commit(), featureLevel, BuildInfo.CURRENT.release(), version), 1);
         GaugeMetricFamily total = new GaugeMetricFamily("quorate_data_bytes", "Size of the data directory.", List.of());
         GaugeMetricFamily each =
                 new GaugeMetricFamily("quorate_shard_data_bytes", "Size of the replica's own files.", List.of("shard"));

@@ -218,11 +218,14 @@ class PageStatesTest {
         ObjectNode writes = node.putObject("writes");
         writes.put("uptimeMillis", 1000).put("entries", 100).put("batches", 10).put("batchMicros", 90_000);
         open("healthy");
+        browser.awaitText("[data-node=n1]", "Release 0.3 or earlier");
 
+        node.put("release", "4.5").put("commit", "0123456789".repeat(4) + "-dirty");
         writes.put("uptimeMillis", 3000).put("entries", 600).put("batches", 20).put("batchMicros", 115_000);
         answers.show(cluster);
         browser.awaitText(
                 "[data-node=n1]", "Version 1.2.3", "Data 2.0 KiB", "1.0 KiB of 4.0 KiB free", "250/s", "2.5 ms");
+        browser.awaitText("[data-node=n1]", "Release 4.5 · commit 01234567-dirty");
 
         writes.put("uptimeMillis", 500).put("entries", 0);
         answers.show(cluster);

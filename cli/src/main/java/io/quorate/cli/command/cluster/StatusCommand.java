@@ -6,6 +6,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.failover.detector.HealthCause;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.BuildInfo;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
@@ -128,8 +129,9 @@ public final class StatusCommand implements Callable<Integer> {
         String cluster = node.cluster()
                 .map(its -> node.cluster().equals(status.cluster()) ? "" : "cluster " + its)
                 .orElse("part of no cluster yet");
-        lines.add(String.format("%-10s %-22s %s", node.node(), node.address(), cluster)
-                .stripTrailing());
+        lines.add(String.format(
+                "%-10s %-22s %s",
+                node.node(), node.address(), cluster.isEmpty() ? build(node) : cluster + "  " + build(node)));
         node.outOfService().ifPresent(why -> lines.add("  PROBLEM: " + why));
         for (ReplicaStatus replica : node.shards()) {
             lines.add(String.format(
@@ -150,6 +152,13 @@ public final class StatusCommand implements Callable<Integer> {
         if (!node.health().equals(status.monitor())) { // A node that is cut off speaks for itself as well.
             describeHealth(node.health(), about.and(seen -> seen.cause().equals(HealthCause.CUT_OFF.name())), lines);
         }
+    }
+
+    private static String build(NodeStatus node) {
+        return node.release()
+                .flatMap(release -> node.commit().map(commit -> new BuildInfo(release, commit)))
+                .map(build -> "release " + build.release() + ", commit " + build.shortCommit())
+                .orElse("release 0.3 or earlier");
     }
 
     private static void describeHealth(

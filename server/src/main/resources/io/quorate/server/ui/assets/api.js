@@ -4,7 +4,8 @@
  * @typedef {"healthy" | "degraded" | "failed" | "unknown"} Health
  * @typedef {"healthy" | "degraded" | "down"} State
  * @typedef {{name: string, address: string, zone?: string, reachable: boolean, health: Health, reason?: string,
- *   maintenance: boolean, spare: boolean, version?: string, featureLevel?: number, disk?: Disk, writes?: Writes}} Node
+ *   maintenance: boolean, spare: boolean, version?: string, release?: string, commit?: string,
+ *   featureLevel?: number, disk?: Disk, writes?: Writes}} Node
  * @typedef {{sizeBytes: number, freeBytes: number, dataBytes: number}} Disk
  * @typedef {{uptimeMillis: number, entries: number, batches: number, batchMicros: number}} Writes
  * @typedef {{node: string, role: string, health: Health, reason?: string, lagEntries?: number}} Replica

@@ -47,16 +47,27 @@ function between(before, now) {
 }
 
 /** @param {Node} node */
-export function usage({ name, version, featureLevel, disk }) {
+export function usage({ name, version, release, commit, featureLevel, disk }) {
   const own = samples.get(name) ?? [];
   return h(
     "div.usage",
     {},
+    featureLevel !== undefined && build(release, commit),
     featureLevel !== undefined && h("p.muted", {}, `Version ${version ?? "unknown"} · feature level ${featureLevel}`),
     disk && diskUse(name, disk),
     own.some((sample) => sample.totals) &&
       h("div.graphs", {}, graph(own, "rate", "Writes", "/s"), graph(own, "millis", "Latency", " ms")),
   );
+}
+
+/**
+ * @param {string} [release]
+ * @param {string} [commit]
+ */
+function build(release, commit) {
+  if (!release || !commit) return h("p.muted", {}, "Release 0.3 or earlier");
+  const short = commit.replace(/^([0-9a-f]{8})[0-9a-f]{32,}/, "$1");
+  return h("p.muted", { title: `Commit ${commit}` }, `Release ${release} · commit ${short}`);
 }
 
 /**

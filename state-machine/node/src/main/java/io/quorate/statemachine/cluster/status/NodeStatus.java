@@ -29,6 +29,8 @@ import java.util.Optional;
  * @param setAside internal, like {@code metadata}
  * @param accessProblem why its access file is not in force
  * @param usage only in the brief form, and only from a node that a server runs
+ * @param release of its build, such as {@code 0.4}; absent, like {@code commit}, from a node of release 0.3 or earlier
+ * @param commit the hash of its sources, with {@code -dirty} if they were changed, or {@code unknown}
  */
 public record NodeStatus(
         Optional<VersionRange> featureLevels,
@@ -51,7 +53,59 @@ public record NodeStatus(
         Optional<String> accessProblem,
         Optional<Monitor> health,
         Optional<MetadataCopy> metadata,
-        Optional<NodeUsage> usage) {
+        Optional<NodeUsage> usage,
+        Optional<String> release,
+        Optional<String> commit) {
+    /** Creates the report of a node that does not name its build. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // Release 0.3 has this constructor.
+    public NodeStatus(
+            Optional<VersionRange> featureLevels,
+            Optional<String> dismissed,
+            Optional<String> problem,
+            NodeId node,
+            PeerId peer,
+            String address,
+            String run,
+            Optional<ClusterId> cluster,
+            List<ReplicaStatus> shards,
+            Map<String, String> unopened,
+            Map<String, String> damaged,
+            List<String> others,
+            Optional<Generation> metadataGeneration,
+            Map<String, Generation> lowestGenerations,
+            List<String> stale,
+            List<Lapse> lapses,
+            List<SetAsideReplica> setAside,
+            Optional<String> accessProblem,
+            Optional<Monitor> health,
+            Optional<MetadataCopy> metadata,
+            Optional<NodeUsage> usage) {
+        this(
+                featureLevels,
+                dismissed,
+                problem,
+                node,
+                peer,
+                address,
+                run,
+                cluster,
+                shards,
+                unopened,
+                damaged,
+                others,
+                metadataGeneration,
+                lowestGenerations,
+                stale,
+                lapses,
+                setAside,
+                accessProblem,
+                health,
+                metadata,
+                usage,
+                Optional.empty(),
+                Optional.empty());
+    }
+
     /** An archive, standby or arbiter that does not protect its shard; {@code kind} is one of those three words. */
     public record Lapse(ShardId shard, @OrEmpty String kind, String text) {}
 

@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.status.BuildInfo;
 import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
@@ -104,7 +105,9 @@ final class StatusOperation {
                 access.rejection(),
                 all ? monitor.map(Supplier::get) : Optional.empty(),
                 request.brief().flatMap(this::metadataAfter),
-                request.brief().flatMap(brief -> usage.get()));
+                request.brief().flatMap(brief -> usage.get()),
+                Optional.of(BuildInfo.CURRENT.release()),
+                Optional.of(BuildInfo.CURRENT.commit()));
     }
 
     /** Names the members of the replicas that the reply leaves out, and of the named shards that this node does not serve. */
