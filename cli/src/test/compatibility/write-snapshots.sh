@@ -32,4 +32,5 @@ record commands.txt 1
 record openapi.txt 1
 record answers.txt 3
 record operations.txt 3
+record maintenance.txt 3
 record benchmarks.txt 1

@@ -9,7 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 
-/** Calls the routes of the HTTP API on the cluster of {@link OperationsScenario}, and adds their answers to its snapshot. */
+/** Calls the routes of the HTTP API on the cluster of a scenario, and adds their answers to its snapshot. */
 final class HttpScenario {
     private final HttpClient client = HttpClient.newHttpClient();
     private final Snapshot snapshot;
@@ -46,6 +46,28 @@ final class HttpScenario {
         }
         call(412, "PUT /shards/orders/keys/web/b", "3", "If-None-Match", "*");
         call(412, "DELETE /shards/orders/keys/web/b", "", "If-Match", "\"1\"");
+    }
+
+    void transactions() {
+        String shard = "/shards/orders";
+        String transaction =
+                "{'conditions': [{'key': 'owner', 'exists': false}], 'writes': [{'key': 'owner', 'value': 'ann', 'ttlMillis': 3600000}]}";
+        call(200, "POST " + shard + "/transactions", transaction);
+        call(412, "POST " + shard + "/transactions", transaction);
+        call(200, "PUT " + shard + "/keys/once?ttlMillis=3600000", "1", "Idempotency-Key", "first");
+        call(422, "PUT " + shard + "/keys/once", "2", "Idempotency-Key", "first");
+        call(409, "POST " + shard + "/entries", "no command");
+        call(400, "POST " + shard + "/query", "no query");
+        call(200, "GET " + shard + "/changes?limit=0", "");
+    }
+
+    void items() {
+        String items = "/shards/carts/items";
+        call(200, "PUT /shards/carts/keys/value?concern=all", "1");
+        call(200, "POST " + items + "/counter?concern=all", "{'increment': 1}");
+        call(200, "POST " + items + "/set?concern=all", "{'set': {'add': ['tea']}}");
+        call(200, "POST " + items + "/map?concern=all", "{'map': {'put': {'tea': '3'}}}");
+        List.of("/value", "/counter", "/set", "/map", "?limit=3").forEach(rest -> call(200, "GET " + items + rest, ""));
     }
 
     void planner() {

@@ -26,4 +26,10 @@ class InterfaceTest {
     void theHttpApiAndTheAnswersOfEnginesFailoverAndRecoveryStay() throws IOException, InterruptedException {
         Baselines.assertNoBreak("operations.txt", OperationsScenario.take(directory));
     }
+
+    @Test
+    @Tag("integration")
+    void theAnswersOfBackupsHandOversRepairsAndTransactionsStay() throws IOException {
+        Baselines.assertNoBreak("maintenance.txt", MaintenanceScenario.take(directory));
+    }
 }
