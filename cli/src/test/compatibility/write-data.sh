@@ -2,6 +2,8 @@
 # Lets an earlier build write a fixture for StoredDataTest: NAME/data.zip and NAME/checks.txt, beside this script. It needs faketime.
 #
 #   write-data.sh NAME [BUILD]    BUILD is what release.sh takes; by default the commit NAME
+#
+# A NAME that ends in -base selects the features of releases 0.1 and 0.2, and any other those of feature level 9.
 set -eu
 
 here=$(CDPATH='' cd -P "$(dirname "$0")" && pwd)
@@ -15,12 +17,14 @@ bin=${JAVA_HOME:+$JAVA_HOME/bin/}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# The nodes need the merge function on their class path, and the application in a jar of its own.
+# The nodes need the merge function on their class path, and the applications in a jar of their own.
 tests=$here/../java/io/quorate/cli/compatibility
-"${bin}javac" --release 17 -proc:none -cp "$jar" -d "$work/writer" "$here"/writer/*.java "$tests/LetterUnion.java" "$tests/LogDigest.java"
+"${bin}javac" --release 17 -proc:none -cp "$jar" -d "$work/writer" "$here"/writer/*.java "$here/../programs/Ledger.java" \
+    "$tests/DataProbe.java" "$tests/LetterUnion.java" "$tests/LogDigest.java"
 mkdir -p "$work/tally/META-INF/services" "$work/tally/fixture"
 mv "$work/writer/fixture/Tally.class" "$work/tally/fixture/"
-echo fixture.Tally >"$work/tally/META-INF/services/io.quorate.statemachine.app.Application"
+mv "$work"/writer/Ledger*.class "$work/tally/"
+printf 'fixture.Tally\nLedger\n' >"$work/tally/META-INF/services/io.quorate.statemachine.app.Application"
 "${bin}jar" --create --no-manifest --file "$work/tally.jar" -C "$work/tally" .
 
 # A gossip replica refuses writes while its clock is earlier than its data. Backdated data also passes where the clock is wrong.

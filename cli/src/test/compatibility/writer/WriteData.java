@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.Main;
+import io.quorate.cli.compatibility.DataProbe;
 import io.quorate.cli.compatibility.LogDigest;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -43,13 +44,14 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Writes a fixture with the build on the class path; write-data.sh starts it. It fills three clusters, kills their nodes and packs what
- * is on disk. Then it starts the same build on those files, and records its answers as the checks that later builds must pass.
+ * Writes a fixture with the build on the class path; write-data.sh starts it. It fills some clusters, kills their nodes and packs what
+ * is on disk. Then it starts the same build on those files, and records its answers as the checks that later builds must pass. A fixture
+ * whose name ends in {@code -base} has the features of releases 0.1 and 0.2, and any other has the {@link LevelNineData}.
  *
  * <p>Nodes store addresses and the paths of archives, so both are fixed. DataFixture has the same values, and says why these.
  */
 public final class WriteData {
-    private static final Path ROOT = Path.of("/tmp/quorate-fixture");
+    static final Path ROOT = Path.of("/tmp/quorate-fixture");
     private static final List<String> NODES = List.of("n1", "n2", "n3", "s1", "r1");
     static final String PRIMARY = "127.0.0.1:7431,127.0.0.1:7432,127.0.0.1:7433";
     static final String SECOND = "127.0.0.1:7434";
@@ -64,37 +66,53 @@ public final class WriteData {
     private final EngineData engines = new EngineData(this);
     private final OperationsData operations = new OperationsData(this);
 
-    /** Takes the directory to write and the jar of {@link Tally}. */
+    /** Takes the directory to write and the jar of the applications. */
     public static void main(String[] args) throws Exception {
         Path target = Files.createDirectories(Path.of(args[0]));
         Files.createDirectory(ROOT); // fails while a test or another run uses it
         WriteData writer = new WriteData();
         try {
-            writeFiles();
-            writeSegmentedLog();
             Files.copy(Path.of(args[1]), ROOT.resolve("tally.jar"));
-            writer.startElsewhereAndMove();
-            writer.operations.failOver();
-            writer.operations.recover();
-            writer.fill();
-            writer.engines.fill();
-            writer.operations.fill();
-            writer.killNodes();
-            pack(ROOT.resolveSibling(ROOT.getFileName() + ".zip"));
-            writer.startNodes();
-            writer.recordReads();
-            writer.engines.recordReads();
-            writer.operations.recordReads();
-            writer.recordRestores();
-            writer.recordWrites();
-            writer.engines.recordWrites();
-            writer.operations.recordWrites();
+            Path zip = ROOT.resolveSibling(ROOT.getFileName() + ".zip");
+            if (args[0].endsWith("-base")) {
+                writer.fillBase();
+                pack(zip);
+                writer.recordBase();
+            } else {
+                LevelNineData data = new LevelNineData(writer);
+                data.fill();
+                pack(zip);
+                data.record();
+            }
             Files.write(target.resolve("checks.txt"), writer.checks);
-            Files.move(ROOT.resolveSibling(ROOT.getFileName() + ".zip"), target.resolve("data.zip"));
+            Files.move(zip, target.resolve("data.zip"));
         } finally {
             writer.killNodes();
             delete(ROOT);
         }
+    }
+
+    private void fillBase() throws IOException {
+        writeFiles();
+        writeSegmentedLog();
+        startElsewhereAndMove();
+        operations.failOver();
+        operations.recover();
+        fill();
+        engines.fill();
+        operations.fill();
+        killNodes();
+    }
+
+    private void recordBase() throws IOException {
+        startNodes();
+        recordReads();
+        engines.recordReads();
+        operations.recordReads();
+        recordRestores();
+        recordWrites();
+        engines.recordWrites();
+        operations.recordWrites();
     }
 
     private static void delete(Path directory) throws IOException {
@@ -117,7 +135,7 @@ public final class WriteData {
                 %3$s""".formatted(node, port, more));
     }
 
-    private static void configurePrimary(int firstPort, String more) throws IOException {
+    static void configurePrimary(int firstPort, String more) throws IOException {
         for (int i = 0; i < 3; i++) {
             configure(NODES.get(i), firstPort + i, more);
         }
@@ -270,7 +288,7 @@ public final class WriteData {
         check("raid scrub orders" + A);
         for (String name : List.of("first.bin", "second.bin")) {
             check("raid get orders " + name + " --save @/" + name + A, "bytes");
-            checks.add("= @/file.bin @/" + name);
+            sameFiles("@/file.bin @/" + name);
         }
         section("The segmented log has every entry");
         check("wal verify @/segments");
@@ -335,9 +353,11 @@ public final class WriteData {
     }
 
     /** Records a command that is run once, with the named fields of its answer: all of them if none is named, none for "-". */
-    void check(String command, String... fields) {
+    JsonNode check(String command, String... fields) {
+        JsonNode answer = only(Set.of(fields), run(command));
         checks.add("$ " + command);
-        checks.add(only(Set.of(fields), run(command)).toString());
+        checks.add(answer.toString());
+        return answer;
     }
 
     /** Records a command that is repeated until it gives this answer. */
@@ -350,6 +370,20 @@ public final class WriteData {
     void digest(String line) {
         checks.add("% " + line);
         checks.add(LogDigest.of(line));
+    }
+
+    /** Records the answer to a line that {@link DataProbe} takes. */
+    void checkProbe(String line) {
+        checks.add("& " + line);
+        checks.add(probe(line).toString());
+    }
+
+    static JsonNode probe(String line) {
+        return DataProbe.of(line.replace("@", ROOT.toString()));
+    }
+
+    void sameFiles(String files) {
+        checks.add("= " + files);
     }
 
     /** Removes the other fields, and the objects and arrays in which nothing is left. */
@@ -371,7 +405,7 @@ public final class WriteData {
 
     static JsonNode run(String command) {
         StringWriter out = new StringWriter();
-        String line = command + " --json" + (command.contains("--server") ? " --timeout 60s" : "");
+        String line = command + " --json" + (command.contains("--server") && !command.contains("--timeout") ? " --timeout 60s" : "");
         String[] arguments = line.replace("@", ROOT.toString()).split(" ");
         int status = Main.commandLineFor(arguments).setOut(new PrintWriter(out, true)).execute(arguments);
         System.err.println(command + ": " + out.toString().strip());
@@ -387,7 +421,7 @@ public final class WriteData {
 
     static JsonNode await(String command, Predicate<JsonNode> done) {
         IllegalStateException last = null;
-        for (int attempt = 0; attempt < 60; attempt++) {
+        for (int attempt = 0; attempt < 90; attempt++) {
             try {
                 JsonNode answer = run(command);
                 if (done.test(answer)) {
@@ -396,7 +430,7 @@ public final class WriteData {
             } catch (IllegalStateException e) {
                 last = e;
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2000));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
         }
         throw new IllegalStateException(command + " did not give the expected answer", last);
     }
@@ -419,7 +453,7 @@ public final class WriteData {
     }
 
     /** Kills them, since an orderly stop may write a checkpoint and leave nothing to replay. */
-    private void killNodes() {
+    void killNodes() {
         kill(processes.keySet().toArray(String[]::new));
     }
 

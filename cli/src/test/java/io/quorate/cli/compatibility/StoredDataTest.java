@@ -3,6 +3,7 @@ package io.quorate.cli.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -34,18 +36,42 @@ import org.junit.jupiter.params.provider.MethodSource;
  * = FILE FILE  must have the same content
  * + DIRECTORY  holds a segmented log, to which an entry is appended
  * % LOG        must have the digest on the next line (see {@link LogDigest})
+ * &amp; PROBE      must have an answer that matches the next line (see {@link DataProbe})
  * </pre>
  *
  * <p>{@code @} stands for the directory of the unpacked data.
  */
 class StoredDataTest {
+    /** Each has what its release added. */
     static List<Path> fixtures() throws IOException {
-        return Baselines.named("data.zip");
+        return Baselines.named("data.zip").stream().filter(zip -> !isBase(zip)).toList();
+    }
+
+    /** Each has the features of earlier releases, as a later one writes them. */
+    static List<Path> baseFixtures() throws IOException {
+        return Baselines.named("data.zip").stream()
+                .filter(StoredDataTest::isBase)
+                .toList();
+    }
+
+    private static boolean isBase(Path zip) {
+        return zip.getParent().toString().endsWith("-base");
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("fixtures")
     void dataOfAnEarlierBuildIsReadInFullAndTakesNewWrites(Path zip) throws IOException {
+        runChecks(zip);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("baseFixtures")
+    @Tag("integration")
+    void dataOfOlderFeaturesThatALaterReleaseWroteIsReadInFull(Path zip) throws IOException {
+        runChecks(zip);
+    }
+
+    private static void runChecks(Path zip) throws IOException {
         Path checks = zip.resolveSibling("checks.txt");
         try (DataFixture fixture = new DataFixture()) {
             fixture.start(zip);
@@ -62,6 +88,7 @@ class StoredDataTest {
                     case '=' -> assertSameContent(context, text.split(" "));
                     case '+' -> append(path(text));
                     case '%' -> assertThat(LogDigest.of(text)).as("%s", context).isEqualTo(lines.next());
+                    case '&' -> assertMatch(context, lines.next(), DataProbe.of(expand(text)));
                     default -> throw new IllegalArgumentException(checks + " has an unknown kind of line: " + line);
                 }
             }
@@ -71,7 +98,11 @@ class StoredDataTest {
     private static void assertAnswer(String context, String command, String recorded) {
         CommandReply answer = CommandReply.of(command, DataFixture.ROOT);
         assertThat(answer.status()).as("%s: %s", context, answer).isZero();
-        assertThat(JsonMatch.differences(CommandReply.parse(recorded), answer.json()))
+        assertMatch(context, recorded, answer.json());
+    }
+
+    private static void assertMatch(String context, String recorded, JsonNode actual) {
+        assertThat(JsonMatch.differences(CommandReply.parse(recorded), actual))
                 .as("%s", context)
                 .isEmpty();
     }
@@ -100,6 +131,10 @@ class StoredDataTest {
     }
 
     private static Path path(String text) {
-        return Path.of(text.replace("@", DataFixture.ROOT.toString()));
+        return Path.of(expand(text));
+    }
+
+    private static String expand(String text) {
+        return text.replace("@", DataFixture.ROOT.toString());
     }
 }
