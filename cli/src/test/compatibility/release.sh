@@ -30,7 +30,8 @@ else
         mkdir -p "$tree"
         git -C "$root" archive "$1" | tar -x -C "$tree"
         # shellcheck disable=SC2086 # QUORATE_MVN may hold options
-        ${QUORATE_MVN:-mvn} -B -q -f "$tree/pom.xml" -pl "$(module)" -am -Dmaven.test.skip=true -Dspotless.check.skip=true package >&2
+        ${QUORATE_MVN:-mvn} -B -q -f "$tree/pom.xml" -pl "$(module)" -am -Dmaven.test.skip=true -Dspotless.check.skip=true \
+            -Ddist.skip package >&2
         touch "$tree/built"
     fi
 fi

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -43,6 +44,9 @@ class ReleaseUpgradeTest {
     /** Whether the release has Paxos, gossip and the health monitor. */
     private boolean allEngines;
 
+    /** Present if the release has feature level 9. */
+    private Optional<LevelNineExchange> levelNine = Optional.empty();
+
     private int engineExchanges;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -60,8 +64,18 @@ class ReleaseUpgradeTest {
 
     @Test
     void anUpgradeFromRelease02LosesNoAcknowledgedWriteOnAnyEngine() throws Exception {
+        upgradeAllEngines("16f9d549");
+    }
+
+    @Test
+    void anUpgradeFromRelease03AlsoKeepsOwnStatesTimersAndIdempotencyKeys() throws Exception {
+        levelNine = Optional.of(new LevelNineExchange(servers, directory));
+        upgradeAllEngines("a46c7165");
+    }
+
+    private void upgradeAllEngines(String commit) throws Exception {
         allEngines = true;
-        upgradeUnderLoad("16f9d549");
+        upgradeUnderLoad(commit);
         for (String node : NODES) {
             run(current, "leader transfer paxos " + node);
             JsonNode keys = run(current, "kv scan paxos --limit 1000000");
@@ -124,7 +138,11 @@ class ReleaseUpgradeTest {
                     dataDirectory: %1$s
                     memory: 32MiB
                     preset: many-shards
-                    """.formatted(node, ports.get(NODES.indexOf(node))));
+                    %3$s
+                    """.formatted(
+                            node,
+                            ports.get(NODES.indexOf(node)),
+                            levelNine.isPresent() ? LevelNineExchange.CONFIGURATION : ""));
             startNode(release, node);
         }
         for (String node : NODES) {
@@ -138,6 +156,9 @@ class ReleaseUpgradeTest {
             run(release, "shards create paxos --consensus paxos --coding 2");
             run(release, "shards create gossip --consensus gossip");
             ledShards.add("paxos");
+        }
+        if (levelNine.isPresent()) {
+            ledShards.add(levelNine.get().createShard(release));
         }
     }
 
@@ -200,6 +221,9 @@ class ReleaseUpgradeTest {
         if (allEngines) {
             exchangeOnPaxosAndGossip(writer, reader, shard);
         }
+        if (levelNine.isPresent()) {
+            levelNine.get().exchange(writer, reader, shard);
+        }
     }
 
     /** Concern {@code all} fails unless the replicas of both builds take a coded entry, and a gossip write of each node. */
@@ -218,6 +242,10 @@ class ReleaseUpgradeTest {
         eventually().untilAsserted(() -> assertThat(
                         run(current, "status").at("/health/nodes").findValuesAsText("cause"))
                 .containsExactly("NONE", old, old));
+        eventually().untilAsserted(() -> assertThat(run(current, "status").path("nodes"))
+                .filteredOn(node -> node.has("release"))
+                .extracting(node -> node.path("node").asText())
+                .containsExactly("n1"));
     }
 
     private void awaitHealthy(Build build) {
