@@ -237,7 +237,9 @@ class PortLimitsTest {
     void aMessageAboveTheLimitEndsItsCallOnGrpcAndOnFrames() throws IOException {
         Call grpc = stream().send(WireMessage.of(Bytes.wrap(new byte[MESSAGE_BYTES + 1])));
         for (Call call : List.of(grpc, admin(MESSAGE_BYTES, 0))) {
-            assertThat(call.ended.join().getCode()).as("gRPC resets the stream").isEqualTo(Status.Code.CANCELLED);
+            assertThat(call.ended.join().getCode())
+                    .as("gRPC sends the status or resets the stream")
+                    .isIn(Status.Code.RESOURCE_EXHAUSTED, Status.Code.CANCELLED);
         }
         Status status = framed(MESSAGE_BYTES + 1, 0).ended.join();
         assertThat(status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);

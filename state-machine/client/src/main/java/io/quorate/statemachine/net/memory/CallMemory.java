@@ -89,7 +89,7 @@ public final class CallMemory extends ServerStreamTracer {
         return cancellable;
     }
 
-    /** gRPC logs the status that this method throws and resets the stream, as it does at its own size limit. */
+    /** gRPC logs the status that this method throws and ends the call, as it does at its own size limit. */
     @Override
     public void inboundWireSize(long bytes) {
         receivedBytes += bytes;
