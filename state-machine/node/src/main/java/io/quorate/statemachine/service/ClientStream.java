@@ -158,6 +158,9 @@ final class ClientStream extends ServerCall.Listener<WireMessage> {
             sentResultBytes = 0;
             sentOtherBytes = 0;
         }
+        if (ready) { // A client that reads slowly but steadily is not overdue.
+            setLagging(false);
+        }
         return ready;
     }
 

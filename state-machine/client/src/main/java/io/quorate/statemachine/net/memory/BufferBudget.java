@@ -79,13 +79,18 @@ public final class BufferBudget {
     }
 
     private Optional<Buffer> victim() {
-        Buffer oldest = buffers.iterator().next();
+        Buffer oldest =
+                buffers.stream().filter(buffer -> !buffer.inUse).findFirst().orElse(null);
+        if (oldest == null) {
+            return Optional.empty();
+        }
         boolean overdue = buffers.size() > 1 && nanoTime.getAsLong() - oldest.sinceNanos > GRACE.toNanos();
         if (overdue || oldest.bytes > MAX_BUFFER_BYTES) {
             return Optional.of(oldest);
         }
         return buffers.stream()
                 .skip(1)
+                .filter(buffer -> !buffer.inUse)
                 .reduce((older, newer) -> older.bytes > LARGE_BYTES && newer.bytes <= LARGE_BYTES ? older : newer);
     }
 
@@ -95,6 +100,7 @@ public final class BufferBudget {
         private long sinceNanos;
         private volatile long bytes;
         private volatile boolean closed;
+        private volatile boolean inUse;
 
         private Buffer(Runnable onEviction) {
             this.onEviction = onEviction;
@@ -111,6 +117,11 @@ public final class BufferBudget {
                 }
             }
             return !closed;
+        }
+
+        /** Keeps the buffer counted, but never evicts it: the node is working on its content, so that would free nothing. */
+        public void markInUse() {
+            inUse = true;
         }
 
         /** Gives the memory back permanently. */

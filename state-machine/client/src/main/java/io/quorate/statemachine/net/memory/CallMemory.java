@@ -105,7 +105,9 @@ public final class CallMemory extends ServerStreamTracer {
 
     @Override
     public void inboundMessageRead(int number, long wireBytes, long uncompressedBytes) {
-        if (!unary) {
+        if (unary) {
+            inbound.markInUse();
+        } else {
             receivedBytes = 0;
             inbound.resize(0);
         }

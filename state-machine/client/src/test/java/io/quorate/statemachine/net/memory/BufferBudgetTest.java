@@ -56,6 +56,15 @@ class BufferBudgetTest {
     }
 
     @Test
+    void aRequestThatIsBeingCarriedOutCountsButIsNeverEvicted() {
+        holding("running", 3 * MIB).markInUse();
+        nanos.addAndGet(BufferBudget.GRACE.toNanos() + 1);
+        assertThat(open("new").resize(2 * MIB)).isFalse();
+        assertThat(evicted).isEmpty();
+        assertThat(budget.totalBytes()).isEqualTo(3 * MIB);
+    }
+
+    @Test
     void aBufferThatWasEmptiedIsNewAgain() {
         BufferBudget.Buffer busy = holding("busy", 3 * MIB);
         nanos.addAndGet(BufferBudget.GRACE.toNanos() + 1);
