@@ -52,7 +52,7 @@ final class BenchFailoverCommand extends MeasuringCommand {
             names = "--preset",
             paramLabel = "NAME",
             defaultValue = "lan",
-            description = "Settings of the nodes: lan, or many-shards, which elects later. Default: ${DEFAULT-VALUE}.")
+            description = "Settings of the nodes: lan or many-shards. Default: ${DEFAULT-VALUE}.")
     private Preset preset;
 
     @Option(
