@@ -38,7 +38,15 @@ public final class ShipService implements BindableService {
 
     /** @param preloads take what is for a shard that is not founded yet; empty if there is no such shard */
     public ShipService(ShardDirectory shards, Function<ShipRequest, Optional<ShipAnswer>> preloads) {
-        this(shards, StreamLimits.DEFAULT, preloads, shard -> List.of());
+        this(shards, preloads, shard -> List.of());
+    }
+
+    /** Creates a service with the default limits. */
+    public ShipService(
+            ShardDirectory shards,
+            Function<ShipRequest, Optional<ShipAnswer>> preloads,
+            Function<ShardId, List<String>> members) {
+        this(shards, StreamLimits.DEFAULT, preloads, members);
     }
 
     /** @param members returns the addresses of a shard's members, so that a primary finds a standby that has moved to other nodes */

@@ -48,6 +48,49 @@ public record HostSettings(
         Supplier<KeptLog> kept,
         Function<String, ManagedChannel> connect,
         Optional<AddressExchange.Settings> exchange) {
+    /** Creates settings whose election timeout is also their pace. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
+    public HostSettings(
+            ClusterId cluster,
+            PeerId self,
+            String address,
+            Path dataDirectory,
+            StateStoreFactory stores,
+            Function<String, Application> applications,
+            Duration checkpointInterval,
+            long checkpointBytes,
+            long diskReserveBytes,
+            ChunkNodes chunks,
+            InstantSource wallClock,
+            WriteLimits limits,
+            Duration electionTimeout,
+            Duration sendDelay,
+            Duration tick,
+            Supplier<KeptLog> kept,
+            Function<String, ManagedChannel> connect,
+            Optional<AddressExchange.Settings> exchange) {
+        this(
+                cluster,
+                self,
+                address,
+                dataDirectory,
+                stores,
+                applications,
+                checkpointInterval,
+                checkpointBytes,
+                diskReserveBytes,
+                chunks,
+                wallClock,
+                limits,
+                electionTimeout,
+                electionTimeout,
+                sendDelay,
+                tick,
+                kept,
+                connect,
+                exchange);
+    }
+
     StateStoreFactory storesOf(ShardDescriptor shard) {
         return shard.isWitness(self) ? new WitnessStore.Factory() : stores;
     }
