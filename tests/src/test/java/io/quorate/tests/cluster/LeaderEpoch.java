@@ -80,7 +80,8 @@ public final class LeaderEpoch {
 
     /**
      * Waits for an append, a read or a change of members. It interrupts the step if the answer is {@code NOT_LEADER} or {@code PASSING},
-     * or if the call is undecided and this epoch has ended.
+     * or if the call is undecided and this epoch has ended. So does a read that is {@code UNAVAILABLE}, as it is on a new leader until its
+     * first entry is committed.
      */
     public <T> T join(CompletableFuture<T> call) {
         try {
@@ -120,7 +121,9 @@ public final class LeaderEpoch {
             boolean undecided = change.fate() == Fate.INDETERMINATE || change.fate() == Fate.BUSY;
             return change.fate() == Fate.PASSING || undecided && hasEnded();
         }
-        return isNotLeader(failure) || failure instanceof ReadUnavailableException && hasEnded();
+        return isNotLeader(failure)
+                || failure instanceof ReadUnavailableException read
+                        && (read.reason() == RejectReason.UNAVAILABLE || hasEnded());
     }
 
     private static boolean isNotLeader(Throwable failure) {
