@@ -19,12 +19,12 @@ trap 'rm -rf "$work"' EXIT
 
 # The nodes need the merge function on their class path, and the applications in a jar of their own.
 tests=$here/../java/io/quorate/cli/compatibility
-"${bin}javac" --release 17 -proc:none -cp "$jar" -d "$work/writer" "$here"/writer/*.java "$here/../programs/Ledger.java" \
+"${bin}javac" --release 17 -proc:none -cp "$jar" -d "$work/writer" "$here"/writer/*.java "$here/../programs/AccountBook.java" \
     "$tests/DataProbe.java" "$tests/LetterUnion.java" "$tests/LogDigest.java"
 mkdir -p "$work/tally/META-INF/services" "$work/tally/fixture"
 mv "$work/writer/fixture/Tally.class" "$work/tally/fixture/"
-mv "$work"/writer/Ledger*.class "$work/tally/"
-printf 'fixture.Tally\nLedger\n' >"$work/tally/META-INF/services/io.quorate.statemachine.app.Application"
+mv "$work"/writer/AccountBook*.class "$work/tally/"
+printf 'fixture.Tally\nAccountBook\n' >"$work/tally/META-INF/services/io.quorate.statemachine.app.Application"
 "${bin}jar" --create --no-manifest --file "$work/tally.jar" -C "$work/tally" .
 
 # A gossip replica refuses writes while its clock is earlier than its data. Backdated data also passes where the clock is wrong.

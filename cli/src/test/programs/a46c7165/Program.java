@@ -76,7 +76,7 @@ public final class Program {
     public static void main(String[] args) throws Exception {
         values();
         NodeBuilder builder = QuorateNode.builder("n1", args[2], Path.of(args[1]))
-                .application(Ledger::new)
+                .application(AccountBook::new)
                 .bootstrap(List.of(args[2]))
                 .initialShard("keys", "kv")
                 .initialShard("raft", "ledger")
@@ -175,7 +175,7 @@ public final class Program {
             out.writeUTF("imported;");
         }
         ShardId shard = new ShardId("imported");
-        admin.createShardFrom(files, shard, new Ledger(), List.of(), 1, Consensus.RAFT);
+        admin.createShardFrom(files, shard, new AccountBook(), List.of(), 1, Consensus.RAFT);
         Results.show("shard from files", describe(node.client().shard(shard).appendAndWait(utf8("new"))));
     }
 

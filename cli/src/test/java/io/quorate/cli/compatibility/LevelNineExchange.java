@@ -10,7 +10,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The steps of {@link ReleaseUpgradeTest} that need feature level 9. They use the application {@code Ledger}, as release 0.3 compiled it. */
+/** The steps of {@link ReleaseUpgradeTest} that need feature level 9. They use the application {@code AccountBook}, as release 0.3 compiled it. */
 final class LevelNineExchange {
     static final String CONFIGURATION = "applications: [tally.jar]";
 

@@ -28,7 +28,8 @@ public final class ProgressReports extends ChannelInboundHandlerAdapter {
     private void schedule(Channel channel) {
         scheduled = true;
         long written = wire.writtenBytes();
-        channel.eventLoop().schedule(() -> report(channel, written), Silence.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        channel.eventLoop()
+                .schedule(() -> report(channel, written), SilenceDetector.CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void report(Channel channel, long writtenBefore) {

@@ -13,13 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes a connection that this process has opened when {@link Silence} finds it dead. It comes first in the pipeline, so that it sees
+ * Closes a connection that this process has opened when {@link SilenceDetector} finds it dead. It comes first in the pipeline, so that it sees
  * parts of messages too. The connection's event loop owns it.
  */
 public final class SilenceWatch extends ChannelDuplexHandler {
     private static final Logger log = LoggerFactory.getLogger(SilenceWatch.class);
 
-    private final Silence silence;
+    private final SilenceDetector silence;
     private final Wire wire;
     private final Runnable onProgress;
     private SocketAddress remote;
@@ -29,7 +29,7 @@ public final class SilenceWatch extends ChannelDuplexHandler {
 
     /** @param onProgress runs after each check that found bytes moving, other than those of probes */
     public SilenceWatch(ConnectionUse use, Wire wire, Runnable onProgress) {
-        this.silence = new Silence(use);
+        this.silence = new SilenceDetector(use);
         this.wire = wire;
         this.onProgress = onProgress;
     }
@@ -56,7 +56,10 @@ public final class SilenceWatch extends ChannelDuplexHandler {
         remote = address;
         checks = context.executor()
                 .scheduleWithFixedDelay(
-                        () -> check(context), Silence.CHECK_MILLIS, Silence.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                        () -> check(context),
+                        SilenceDetector.CHECK_MILLIS,
+                        SilenceDetector.CHECK_MILLIS,
+                        TimeUnit.MILLISECONDS);
         context.channel().closeFuture().addListener(closed -> {
             checks.cancel(false);
             trial.cancel(false);
@@ -82,13 +85,13 @@ public final class SilenceWatch extends ChannelDuplexHandler {
             abandonTrial();
             return;
         }
-        Silence.Step step = silence.check(wire.writtenBytes());
-        if (step == Silence.Step.PROBE) {
+        SilenceDetector.Step step = silence.check(wire.writtenBytes());
+        if (step == SilenceDetector.Step.PROBE) {
             wire.signal();
-        } else if (step == Silence.Step.START_TRIAL) {
+        } else if (step == SilenceDetector.Step.START_TRIAL) {
             trial = TrialConnection.open(context.channel(), remote);
             trial.thenAccept(silence::trialEnded);
-        } else if (step == Silence.Step.CLOSE) {
+        } else if (step == SilenceDetector.Step.CLOSE) {
             close(context);
         }
         if (progressed) {

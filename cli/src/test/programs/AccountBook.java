@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** A user's application with a state of its own: a list of words. {@code after:MILLIS:WORD} adds one later, and {@code cancel:WORD} undoes that. */
-public final class Ledger implements StatefulApplication {
+public final class AccountBook implements StatefulApplication {
     @Override
     public String name() {
         return "ledger";

@@ -4,7 +4,7 @@ package io.quorate.statemachine.net.silence;
  * Decides when one connection is dead. It is pure, and counts checks instead of time, so that a pause of this process is not taken for
  * the silence of the other. Not thread-safe.
  */
-final class Silence {
+final class SilenceDetector {
     static final long CHECK_MILLIS = 250;
 
     /** A connection that has just taken a large message may be quiet for this long, because a slow link delivers in bursts. */
@@ -46,7 +46,7 @@ final class Silence {
     private int firstTrialAt;
     private int closeAt;
 
-    Silence(ConnectionUse use) {
+    SilenceDetector(ConnectionUse use) {
         this.use = use;
     }
 

@@ -2,19 +2,19 @@ package io.quorate.statemachine.net.silence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.net.silence.Silence.Step;
+import io.quorate.statemachine.net.silence.SilenceDetector.Step;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class SilenceTest {
+class SilenceDetectorTest {
     private static final int MANY_CHECKS = 10_000;
 
-    private Silence silence;
+    private SilenceDetector silence;
     private long written;
 
     private void answered(ConnectionUse use) {
-        silence = new Silence(use);
+        silence = new SilenceDetector(use);
         silence.read(written);
         assertThat(silence.check(written)).isEqualTo(Step.WAIT);
     }
@@ -99,9 +99,9 @@ class SilenceTest {
 
     @Test
     void anUnansweredHandshakeIsSuspectUnlessItsFailureWouldCountAsACrash() {
-        silence = new Silence(ConnectionUse.CALLS);
+        silence = new SilenceDetector(ConnectionUse.CALLS);
         assertThat(steps(10)).contains(Step.START_TRIAL);
-        silence = new Silence(ConnectionUse.CRASH_DETECTION);
+        silence = new SilenceDetector(ConnectionUse.CRASH_DETECTION);
         assertThat(steps(MANY_CHECKS)).isEmpty();
     }
 
