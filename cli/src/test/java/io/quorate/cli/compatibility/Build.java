@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,13 @@ record Build(String name, String classPath) {
     static Build release(String commit, Path directory) throws IOException, InterruptedException {
         String script = Baselines.DIRECTORY.resolve("release.sh").toString();
         String property = PROPERTY + "." + commit;
-        CommandReply built = finish(List.of("sh", script, System.getProperty(property, commit)), directory);
+        CommandReply built;
+        // The test JVMs run side by side, and two builds in one directory would damage each other.
+        try (FileChannel lock = FileChannel.open(
+                Path.of("target", commit + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            built = finish(List.of("sh", script, System.getProperty(property, commit)), directory);
+        }
         assertThat(built.status())
                 .withFailMessage(
                         "There is no build of %s; -D%s=DIRECTORY names one.%n%s", commit, property, built.err())
