@@ -48,7 +48,7 @@ class HttpStandbyTest {
             "(peer|follower)=\"n1\\.\\p{XDigit}+\"", // with its incarnation
             "(reason|cause|kind|engine|service|method|area|pool|gc|state|code|severity)=\"(G1)?\\D+\"",
             "(feature_level|status)=\"\\d{1,3}\"",
-            "version=\"[^\"]+\"",
+            "(version|release|commit)=\"[^\"]+\"",
             "route=\"/metrics\"",
             "(le|quantile)=\"(\\+Inf|\\d+\\.[\\dE-]+)\""));
 
