@@ -71,6 +71,20 @@ class CheckpointTransferTest {
         }
     }
 
+    /**
+     * A Raft transfer starts a scrub, which would report a missing table as damage and end the attempts. It ignores a file that the
+     * manifest does not name, but Ratis sends every file that the checkpoint had when the group opened.
+     */
+    private Path fileToLose(QuorateNode sender) throws IOException {
+        Path table = checkpointFile(directory.resolve("n1"), replica(sender));
+        if (!SuiteEngine.isRaft()) {
+            return table;
+        }
+        Path extra = Files.writeString(table.resolveSibling("extra.txt"), "not in the manifest");
+        sender.host().orElseThrow().reopen(SHARD);
+        return extra;
+    }
+
     @Test
     void anyPathOfADataDirectoryWorks() throws IOException {
         Path relative = Path.of("").toAbsolutePath().relativize(directory);
@@ -94,7 +108,7 @@ class CheckpointTransferTest {
                 QuorateNode n2 = QuorateNode.lan("n2", second, directory.resolve("n2"));
                 ClusterAdmin admin = admin()) {
             writeCheckpoint(admin);
-            Path file = checkpointFile(directory.resolve("n1"), replica(n1));
+            Path file = fileToLose(n1);
             Path aside = Files.move(file, directory.resolve("aside"));
 
             CompletableFuture<?> added = CompletableFuture.runAsync(() -> admin.addPeer(SHARD, second, true));
