@@ -31,6 +31,7 @@ import java.util.Optional;
  * @param usage only in the brief form, and only from a node that a server runs
  * @param release of its build, such as {@code 0.4}; absent, like {@code commit}, from a node of release 0.3 or earlier
  * @param commit the hash of its sources, with {@code -dirty} if they were changed, or {@code unknown}
+ * @param findings those that only this node can know
  */
 public record NodeStatus(
         Optional<VersionRange> featureLevels,
@@ -55,7 +56,8 @@ public record NodeStatus(
         Optional<MetadataCopy> metadata,
         Optional<NodeUsage> usage,
         Optional<String> release,
-        Optional<String> commit) {
+        Optional<String> commit,
+        @IfSet List<ReportedFinding> findings) {
     /** Creates the report of a node that does not name its build. */
     @SuppressWarnings("checkstyle:ParameterNumber") // Release 0.3 has this constructor.
     public NodeStatus(
@@ -103,11 +105,20 @@ public record NodeStatus(
                 metadata,
                 usage,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
-    /** An archive, standby or arbiter that does not protect its shard; {@code kind} is one of those three words. */
-    public record Lapse(ShardId shard, @OrEmpty String kind, String text) {}
+    /**
+     * An archive, standby or arbiter that does not protect its shard; {@code kind} is one of those three words.
+     *
+     * @param actions empty if the usual next steps apply, and from a node of release 0.3 or earlier
+     */
+    public record Lapse(ShardId shard, @OrEmpty String kind, String text, @IfSet List<NextAction> actions) {
+        public Lapse(ShardId shard, String kind, String text) {
+            this(shard, kind, text, List.of());
+        }
+    }
 
     /** The view of a node's health monitor. It lists only the replicas that have a problem of their own. */
     public record Monitor(

@@ -1,5 +1,9 @@
 package io.quorate.statemachine.cluster.verdict;
 
+import java.util.stream.Stream;
+import java.util.List;
+import io.quorate.statemachine.cluster.status.ReportedFinding;
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import java.util.Locale;
 
@@ -7,8 +11,18 @@ import java.util.Locale;
  * Something that is wrong with a cluster.
  *
  * @param node its name, or its address if nothing names it; empty if the finding is not about one node, and likewise {@code shard}
+ * @param actions the next steps, to be tried in order until the finding is gone
  */
-public record ClusterFinding(Code code, String node, String shard, String message) {
+public record ClusterFinding(Code code, String node, String shard, String message, List<NextAction> actions) {
+    public ClusterFinding {
+        actions = List.copyOf(actions);
+    }
+
+    /** Creates a finding with the usual next steps for its code. */
+    public ClusterFinding(Code code, String node, String shard, String message) {
+        this(code, node, shard, message, DefaultActions.of(code, node, shard));
+    }
+
     /** The worst first. */
     public enum Severity {
         /** The cluster is down. */
@@ -76,9 +90,23 @@ public record ClusterFinding(Code code, String node, String shard, String messag
             @IfSet String node,
             @IfSet String shard,
             String message,
-            String nextStep) {}
+            String nextStep,
+            List<NextAction> actions) {}
 
     public Json toJson() {
-        return new Json(code.toString(), code.severity.toString(), node, shard, message, code.nextStep);
+        return new Json(code.toString(), code.severity.toString(), node, shard, message, code.nextStep, actions);
+    }
+
+    public ReportedFinding toReport() {
+        return new ReportedFinding(code.toString(), node, shard, message, actions);
+    }
+
+    /** Reads a node's report. A code that only a later release knows still degrades the cluster. */
+    static ClusterFinding from(ReportedFinding report) {
+        Code code = Stream.of(Code.values())
+                .filter(known -> known.toString().equals(report.code()))
+                .findFirst()
+                .orElse(Code.REPLICA_PROBLEM);
+        return new ClusterFinding(code, report.node(), report.shard(), report.message(), report.actions());
     }
 }

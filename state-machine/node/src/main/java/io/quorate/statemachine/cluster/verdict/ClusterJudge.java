@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.verdict;
 
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.status.Census;
@@ -104,11 +105,14 @@ final class ClusterJudge {
         census.nodes().forEach(this::addReported);
         setAside.stream()
                 .filter(kept -> !awaitsRepair(kept.node(), kept.shard().name()))
-                .forEach(kept -> add(
+                .forEach(kept -> findings.add(new ClusterFinding(
                         Code.REPLICA_SET_ASIDE,
                         kept.node(),
                         kept.shard().name(),
-                        SetAsideReplica.finding(List.of(kept)).orElseThrow()));
+                        SetAsideReplica.finding(List.of(kept)).orElseThrow(),
+                        List.of(
+                                NextAction.run("salvage", "read", kept.id(), "--save", "{file}"),
+                                NextAction.giveUp("salvage", "discard", kept.id())))));
         findMoves();
         replicas.keySet().forEach(shard -> rivalsOf(shard).ifPresent(text -> add(Code.TWO_SIDES, "", shard, text)));
         Set<String> names = new TreeSet<>(records.keySet());
@@ -228,7 +232,12 @@ final class ClusterJudge {
                         case "hand-over" -> Code.HANDOVER_UNFINISHED;
                         default -> Code.STANDBY_STOPPED;
                     };
-            add(code, "", lapse.shard().value(), "shard " + lapse.shard() + ": " + lapse.text());
+            String shard = lapse.shard().value();
+            List<NextAction> actions = lapse.actions().isEmpty() ? DefaultActions.of(code, "", shard) : lapse.actions();
+            findings.add(new ClusterFinding(code, "", shard, "shard " + shard + ": " + lapse.text(), actions));
+        }
+        if (serving.get(name) == node) {
+            node.findings().stream().map(ClusterFinding::from).forEach(findings::add);
         }
     }
 

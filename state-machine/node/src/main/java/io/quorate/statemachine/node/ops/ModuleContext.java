@@ -1,5 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
+import java.util.List;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.status.NodeStatus;
@@ -60,4 +62,7 @@ public interface ModuleContext {
 
     /** Adds the node's version and load to its brief status. */
     void addUsageToStatus(Supplier<NodeUsage> usage);
+
+    /** Adds findings to the node's status. The source is asked for every full status, so it must be quick. */
+    void addFindingsToStatus(Supplier<List<ClusterFinding>> source);
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
@@ -162,6 +163,11 @@ public final class ModuleHost {
                 operations.status().usage = () -> Optional.of(usage.get());
                 return () -> operations.status().usage = Optional::empty;
             });
+        }
+
+        @Override
+        public void addFindingsToStatus(Supplier<List<ClusterFinding>> source) {
+            add(() -> operations.status().report(source));
         }
     }
 }

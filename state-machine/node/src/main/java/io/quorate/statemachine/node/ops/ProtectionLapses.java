@@ -1,5 +1,9 @@
 package io.quorate.statemachine.node.ops;
 
+import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
+import static io.quorate.statemachine.cluster.status.NextAction.run;
+
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
@@ -92,14 +96,18 @@ public final class ProtectionLapses {
                 new HashSet<>(); // A split shard keeps its slots, so each of its leaders notes the end again.
         for (HandOverPlan plan : plans.all()) {
             if (!plan.isDone()) {
-                found.add(new Lapse(plan.shard(), "hand-over", plan.describe()));
+                found.add(new Lapse(plan.shard(), "hand-over", plan.describe(), List.of(WAIT, repeat(plan))));
             } else if (plan.archives().isPresent()) {
                 continued.add(plan.shard().value());
             }
         }
         ended.all().stream()
                 .filter(note -> !continued.contains(note.shard()))
-                .forEach(note -> found.add(new Lapse(new ShardId(note.shard()), "archive", note.describe())));
+                .forEach(note -> found.add(new Lapse(
+                        new ShardId(note.shard()),
+                        "archive",
+                        note.describe(),
+                        List.of(run("archive", "stop", note.shard())))));
         for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
             if (shard.ordering() == Ordering.TOTAL) {
                 List<Lapse> lapses = lapsesOf(shard);
@@ -110,6 +118,11 @@ public final class ProtectionLapses {
             }
         }
         return found;
+    }
+
+    private static NextAction repeat(HandOverPlan plan) {
+        String shard = plan.shard().value();
+        return plan.isSplit() ? run("shards", "split", shard) : run("standby", "switchover", shard, "{address}");
     }
 
     private List<Lapse> retentionOf(HostedShard shard) {
@@ -126,7 +139,8 @@ public final class ProtectionLapses {
                         id,
                         "slot",
                         "slot '" + slot.name() + "' is invalidated, so its reader has lost the entries after "
-                                + slot.confirmed() + " (run 'quorate slots drop')")));
+                                + slot.confirmed() + " (run 'quorate slots drop')",
+                        List.of(run("slots", "drop", id.value(), slot.name())))));
         return lapses;
     }
 
@@ -139,7 +153,8 @@ public final class ProtectionLapses {
                 lapses.add(new Lapse(
                         id,
                         "standby",
-                        "a standby took its place, and it does not follow that yet (run 'quorate standby rejoin')"));
+                        "a standby took its place, and it does not follow that yet (run 'quorate standby rejoin')",
+                        List.of(WAIT, run("standby", "rejoin", id.value(), "--save", "{file}"))));
             }
             return lapses;
         }
@@ -149,13 +164,15 @@ public final class ProtectionLapses {
                         id,
                         "archive",
                         "its archive at " + ArchiveTarget.parse(target).place()
-                                + " ends with its former primary (run 'quorate archive start' or 'stop' here)")));
+                                + " ends with its former primary (run 'quorate archive start' or 'stop' here)",
+                        List.of(run("archive", "start", id.value(), "{place}")))));
         if (standing.guard().equals(ShardGuard.IN_DOUBT)) {
             lapses.add(
                     new Lapse(
                             id,
                             "arbiter",
-                            "this standby has lost its arbiter (run 'quorate standby arbiter set' at its primary, or 'remove' at both)"));
+                            "this standby has lost its arbiter (run 'quorate standby arbiter set' at its primary, or 'remove' at both)",
+                            List.of(WAIT, run("standby", "arbiter", "remove", id.value()))));
         } else if (shard.shipping().fencing().problems() > 0) {
             lapses.add(new Lapse(id, "arbiter", "its arbiter has a problem (run 'quorate standby arbiter status')"));
         }
@@ -164,9 +181,17 @@ public final class ProtectionLapses {
                 .filter(slot -> !slot.target().isEmpty())
                 .forEach(slot -> problemOf(shard, slot).ifPresent(why -> {
                     String kind = ArchiveTarget.isOne(slot.target()) ? "archive" : "standby";
-                    lapses.add(new Lapse(id, kind, kind + " '" + slot.name() + "' receives nothing: " + why));
+                    lapses.add(new Lapse(id, kind, kind + " '" + slot.name() + "' receives nothing: " + why, stepsFor(id, slot)));
                 }));
         return lapses;
+    }
+
+    private static List<NextAction> stepsFor(ShardId shard, Slot slot) {
+        return switch (slot.condition()) {
+            case PAUSED -> List.of(run("slots", "resume", shard.value(), slot.name()));
+            case INVALIDATED -> List.of(run("slots", "drop", shard.value(), slot.name()));
+            case ACTIVE -> List.of(WAIT, NextAction.INSPECT);
+        };
     }
 
     private static Optional<String> problemOf(HostedShard shard, Slot slot) {

@@ -1,5 +1,8 @@
 package io.quorate.statemachine.node.ops;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.status.ReportedFinding;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.authority.Ruling;
@@ -48,6 +51,7 @@ final class StatusOperation {
     volatile Supplier<Optional<NodeUsage>> usage = Optional::empty;
     private volatile Optional<Supplier<NodeStatus.Monitor>> monitor = Optional.empty();
 
+    private final List<Supplier<List<ClusterFinding>>> sources = new CopyOnWriteArrayList<>();
     private final LocalNode node;
     private final OpenFailures unopened;
     private final AccessControl access;
@@ -62,6 +66,19 @@ final class StatusOperation {
     Runnable include(Supplier<NodeStatus.Monitor> view) {
         monitor = Optional.of(view);
         return () -> monitor = Optional.empty();
+    }
+
+    /** Adds a source of findings, which every full status asks, and returns what removes it. */
+    Runnable report(Supplier<List<ClusterFinding>> source) {
+        sources.add(source);
+        return () -> sources.remove(source);
+    }
+
+    private List<ReportedFinding> findings() {
+        return sources.stream()
+                .flatMap(source -> source.get().stream())
+                .map(ClusterFinding::toReport)
+                .toList();
     }
 
     NodeStatus answer(StatusRequest request) {
@@ -107,7 +124,8 @@ final class StatusOperation {
                 request.brief().flatMap(this::metadataAfter),
                 request.brief().flatMap(brief -> usage.get()),
                 Optional.of(BuildInfo.CURRENT.release()),
-                Optional.of(BuildInfo.CURRENT.commit()));
+                Optional.of(BuildInfo.CURRENT.commit()),
+                all ? findings() : List.of());
     }
 
     /** Names the members of the replicas that the reply leaves out, and of the named shards that this node does not serve. */

@@ -1,0 +1,64 @@
+package io.quorate.statemachine.cluster.status;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/**
+ * A next step on a finding, in a form that a program can follow.
+ *
+ * @param node the node to start; empty for other kinds
+ * @param command the arguments after {@code quorate}, for the same cluster. {@code {file}} stands for a new file, and another word in
+ *     braces for a value that only the operator knows. Empty for other kinds
+ * @param givesUpData whether the step may give up acknowledged writes, so that an operator must decide on it
+ */
+public record NextAction(Kind kind, @IfSet String node, @IfSet List<String> command, boolean givesUpData) {
+    public static final NextAction WAIT = new NextAction(Kind.WAIT, "", List.of(), false);
+    public static final NextAction INSPECT = new NextAction(Kind.INSPECT, "", List.of(), false);
+
+    /** What to do. */
+    public enum Kind {
+        /** The cluster should solve the problem by itself. */
+        WAIT,
+        START_NODE,
+        COMMAND,
+        /** A person must read the message and the node's log. */
+        INSPECT;
+
+        /** Reads a kind that a later release has added as {@link #INSPECT}. */
+        @JsonCreator
+        static Kind named(String name) {
+            return Stream.of(values())
+                    .filter(kind -> kind.toString().equals(name))
+                    .findFirst()
+                    .orElse(INSPECT);
+        }
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public NextAction {
+        command = List.copyOf(command);
+    }
+
+    public static NextAction start(String node) {
+        return new NextAction(Kind.START_NODE, node, List.of(), false);
+    }
+
+    /** Returns a command that loses nothing. */
+    public static NextAction run(String... arguments) {
+        return new NextAction(Kind.COMMAND, "", List.of(arguments), false);
+    }
+
+    /** Returns a command that may give up acknowledged writes. */
+    public static NextAction giveUp(String... arguments) {
+        return new NextAction(Kind.COMMAND, "", List.of(arguments), true);
+    }
+}

@@ -1,0 +1,34 @@
+package io.quorate.statemachine.cluster.verdict;
+
+import static io.quorate.statemachine.cluster.status.NextAction.INSPECT;
+import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
+import static io.quorate.statemachine.cluster.status.NextAction.giveUp;
+import static io.quorate.statemachine.cluster.status.NextAction.run;
+import static io.quorate.statemachine.cluster.status.NextAction.start;
+
+import io.quorate.statemachine.cluster.status.NextAction;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import java.util.List;
+
+/** The next steps that follow from a finding's code and subject alone. A finding that knows more names its own. */
+final class DefaultActions {
+    private static final NextAction RECOVER = giveUp("recover", "--lost", "{lost}");
+
+    private DefaultActions() {}
+
+    static List<NextAction> of(Code code, String node, String shard) {
+        return switch (code) {
+            case NO_CLUSTER -> List.of(run("init"));
+            case METADATA_UNAVAILABLE -> List.of(WAIT, RECOVER);
+            case SHARD_DOWN -> List.of(WAIT, run("repair"), RECOVER);
+            case NODE_DOWN -> List.of(start(node), run("nodes", "replace", node, "{address}"));
+            case NODE_NOT_SERVING -> List.of(run("repair"), run("nodes", "replace", node, "{address}"));
+            case REPLICA_DAMAGED -> List.of(run("repair", shard, "--node", node), INSPECT);
+            case REPLICA_MISSING, REPLICA_DIVERGED -> List.of(WAIT, run("repair", shard, "--node", node), INSPECT);
+            case SHARD_CREATING -> List.of(WAIT, giveUp("shards", "remove", shard));
+            case REPLICA_BEHIND, SHARD_AT_RISK -> List.of(WAIT);
+            case ACCESS_FILE_REJECTED, REPLICA_UNOPENED -> List.of(INSPECT);
+            default -> List.of(WAIT, INSPECT);
+        };
+    }
+}
