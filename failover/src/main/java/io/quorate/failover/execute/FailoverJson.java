@@ -111,11 +111,13 @@ public final class FailoverJson {
             Optional<List<Peer>> members,
             Optional<Peer> target,
             @OrEmpty String reason,
-            List<RankedNode> candidates) {
+            List<RankedNode> candidates,
+ Optional<FailoverAction.Purpose> purpose) {
         FailoverAction value() {
             Optional<ShardConfiguration> about =
                     shard.map(id -> new ShardConfiguration(id, new Generation(generation), members.orElse(List.of())));
-            return new FailoverAction(kind, peer, about, target, reason, candidates);
+            return purpose.map(known -> new FailoverAction(kind, peer, about, target, reason, candidates, known))
+.orElseGet(() -> new FailoverAction(kind, peer, about, target, reason, candidates));
         }
     }
 
@@ -163,6 +165,7 @@ public final class FailoverJson {
                 action.shard().map(ShardConfiguration::members),
                 action.target(),
                 action.reason(),
-                action.candidates());
+                action.candidates(),
+ Optional.of(action.purpose()).filter(purpose -> purpose != FailoverAction.Purpose.FAILOVER));
     }
 }

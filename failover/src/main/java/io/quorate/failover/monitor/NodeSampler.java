@@ -1,5 +1,6 @@
 package io.quorate.failover.monitor;
 
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.failover.detector.Health;
 import io.quorate.failover.detector.HealthReport;
 import io.quorate.failover.detector.LocalSample;
@@ -11,7 +12,6 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -111,7 +111,7 @@ final class NodeSampler {
     private ReplicaVitals vitals(HostedShard replica) {
         ShardDescriptor shard = replica.descriptor();
         LogStatus status = replica.status();
-        Optional<String> problem = status.health().filter(text -> !ReplicaHealth.isWarning(text));
+        Optional<String> problem = status.problem().filter(its -> !its.kind().serves()).map(ReplicaProblem::text);
         return new ReplicaVitals(
                 shard.shard(),
                 shard.generation(),

@@ -1,5 +1,6 @@
 package io.quorate.failover.plan;
 
+import io.quorate.wal.log.LegacyMessages;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param shard empty if the change is about a whole node
  * @param target the new leader or member, for the kinds that have one
  * @param candidates the first eight nodes that were considered as the target, best first
+ * @param purpose why the planner wants the change; {@code reason} says it in words
  */
 public record FailoverAction(
         Kind kind,
@@ -21,7 +23,8 @@ public record FailoverAction(
         Optional<ShardConfiguration> shard,
         Optional<Peer> target,
         String reason,
-        List<RankedNode> candidates) {
+        List<RankedNode> candidates,
+        Purpose purpose) {
     /** Later versions may add kinds. */
     public enum Kind {
         /** Leadership moves from the peer to the target. */
@@ -42,8 +45,30 @@ public record FailoverAction(
         REMOVE_NODE
     }
 
+    /** Later versions may add purposes. */
+    public enum Purpose {
+        /** The change answers a failure, maintenance or the policy for leaders. */
+        FAILOVER,
+        /** A healthy voter moves because an operator has asked for a rebalance. */
+        REQUESTED_REBALANCE,
+        /** A healthy voter moves because the policy rebalances continually. */
+        CONTINUAL_REBALANCE
+    }
+
     public FailoverAction {
         candidates = candidates.stream().limit(RankedNode.MAX_KEPT).toList();
+    }
+
+    /** Creates an action whose purpose is read from its reason, as release 0.3 did. */
+    public FailoverAction(Kind kind, PeerId peer, Optional<ShardConfiguration> shard, Optional<Peer> target, String reason, List<RankedNode> candidates) {
+        this(kind, peer, shard, target, reason, candidates, purposeIn(kind, reason));
+    }
+
+    private static Purpose purposeIn(Kind kind, String reason) {
+        if (kind != Kind.REPLACE || !LegacyMessages.isRebalance(reason)) {
+            return Purpose.FAILOVER;
+        }
+        return LegacyMessages.isRequestedRebalance(reason) ? Purpose.REQUESTED_REBALANCE : Purpose.CONTINUAL_REBALANCE;
     }
 
     /** Returns {@code shard NAME} or {@code node NAME}. A subject has at most one change at a time. */

@@ -181,7 +181,7 @@ final class MemberRules {
         String announced =
                 group.multiMaster && kind == Kind.REPLACE ? reason + "; " + AbsentReplicas.OUTSTANDING_WRITES : reason;
         FailoverAction action =
-                new FailoverAction(kind, leaving, Optional.of(group.seen), Optional.of(target), announced, ranking);
+                new FailoverAction(kind, leaving, Optional.of(group.seen), Optional.of(target), announced, ranking, FailoverAction.Purpose.FAILOVER);
         if (round.propose(action)) {
             newcomers.count(action);
         }

@@ -12,6 +12,6 @@ public record RebalanceForecast(List<ReplicaMove> moves, List<String> obstacles)
 
     /** Returns true for a replacement that a rebalance has begun. */
     public static boolean isMove(FailoverAction action) {
-        return action.kind() == FailoverAction.Kind.REPLACE && action.reason().startsWith(RebalanceRules.REASON);
+        return action.purpose() != FailoverAction.Purpose.FAILOVER;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.failover.plan;
 
+import io.quorate.failover.plan.FailoverAction.Purpose;
 import io.quorate.failover.detector.Health;
 import io.quorate.failover.detector.ShardAssessment;
 import io.quorate.failover.plan.ClusterInventory.ActiveShard;
@@ -21,13 +22,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Begins moves of healthy voters, one at a time and after all repairs. A move is a replacement that its reason marks, so {@link MemberRules}
+ * Begins moves of healthy voters, one at a time and after all repairs. A move is a replacement with a purpose of its own, so {@link MemberRules}
  * resumes or withdraws it, and a planner of an earlier release can read the ledger. The metadata shard stays where clients look for it.
  */
 final class RebalanceRules {
 
-    // The ledger stores these beginnings of reasons, so they never change.
-    static final String REASON = "a rebalance";
+    // A planner of release 0.3 recognizes a move by these beginnings of its reason.
+    private static final String REASON = "a rebalance";
     private static final String REQUESTED = REASON + " was requested";
 
     private final PlanningRound round;
@@ -51,7 +52,7 @@ final class RebalanceRules {
         if (round.cluster.nodes().stream().noneMatch(node -> node.peer().equals(target) && !node.drained())) {
             return Optional.of(target.node() + " was drained or removed");
         }
-        return move.reason().startsWith(REQUESTED) || round.policy.enabled() && round.policy.rebalance()
+        return move.purpose() == Purpose.REQUESTED_REBALANCE || round.policy.enabled() && round.policy.rebalance()
                 ? Optional.empty()
                 : Optional.of("continual rebalancing was disabled");
     }
@@ -81,7 +82,8 @@ final class RebalanceRules {
                 Optional.of(new NewcomerChoice(round).memberOn(move.to(), Role.VOTER)),
                 (order.byOperator() ? REQUESTED : REASON + " is due") + ", and " + move.from() + " holds more than "
                         + move.to(),
-                List.of()));
+ List.of(),
+ order.byOperator() ? Purpose.REQUESTED_REBALANCE : Purpose.CONTINUAL_REBALANCE));
     }
 
     /** Returns what computes the forecast, which may take long and needs nothing more of the planner. */

@@ -3,6 +3,7 @@ package io.quorate.failover.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.failover.plan.FailoverAction.Purpose;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.plan.ClusterInventory;
 import io.quorate.failover.plan.FailoverAction;
@@ -46,6 +47,23 @@ class FailoverDocumentTest {
         assertThat(document.policy().spares()).containsExactly(new NodeId("n4"));
         assertThat(document.ledger().open().get(ORDERS).action().summary()).isEqualTo("shard orders: replace n3 by n4");
         assertThat(document.write().toString()).isEqualTo(STORED);
+    }
+
+    @Test
+    void aStoredPurposeCountsAndWithoutOneTheReasonDoes() throws IOException {
+        String typed = STORED.replace("\"spare\"}]}", "\"spare\"}],\"purpose\":\"CONTINUAL_REBALANCE\"}");
+
+        assertThat(purposeIn(typed)).isEqualTo(Purpose.CONTINUAL_REBALANCE);
+        assertThat(read(typed).write().toString()).isEqualTo(typed);
+        assertThat(purposeIn(STORED)).isEqualTo(Purpose.FAILOVER);
+        assertThat(purposeIn(STORED.replace("n3 failed", "a rebalance was requested, and n3 holds more than n4")))
+                .isEqualTo(Purpose.REQUESTED_REBALANCE);
+        assertThat(purposeIn(STORED.replace("n3 failed", "a rebalance is due, and n3 holds more than n4")))
+                .isEqualTo(Purpose.CONTINUAL_REBALANCE);
+    }
+
+    private static Purpose purposeIn(String document) throws IOException {
+        return read(document).ledger().open().get(ORDERS).action().purpose();
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.quorate.server.api;
 
+import io.quorate.statemachine.shard.health.LeaderChoice;
 import io.quorate.failover.ArbiterAdmin;
 import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.detector.Health;
 import io.quorate.server.api.ApiViews.CallerView;
 import io.quorate.server.api.ApiViews.HealthView;
 import io.quorate.server.api.ApiViews.LeadershipView;
-import io.quorate.server.api.ApiViews.MemberHealthView;
 import io.quorate.server.api.ApiViews.MembersView;
 import io.quorate.server.api.ApiViews.NodeView;
 import io.quorate.server.api.ApiViews.PositionView;
@@ -25,7 +25,6 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -69,13 +68,15 @@ final class ReplicationApi {
 
     static NodeId successor(TopologyView topology, ShardId id) {
         ShardView shard = topology.shard(id);
-        return shard.replicas().stream()
-                .filter(member -> member.role() == Role.VOTER
-                        && member.health() == Health.HEALTHY
-                        && !member.node().equals(shard.leader()))
-                .sorted(Comparator.comparing(MemberHealthView::lagEntries))
-                .map(member -> new NodeId(member.node()))
-                .filter(node -> !topology.node(node).maintenance())
+        return LeaderChoice.voluntary(shard.replicas().stream()
+                        .filter(member -> member.health() == Health.HEALTHY && !member.node().equals(shard.leader()))
+                        .map(member -> new LeaderChoice.Contender(
+                                new NodeId(member.node()),
+                                member.role(),
+                                LeaderChoice.Grade.FIT,
+                                topology.node(new NodeId(member.node())).maintenance(),
+                                Objects.requireNonNullElse(member.lagEntries(), Long.MAX_VALUE))))
+                .stream()
                 .findFirst()
                 .orElseThrow(() -> new HttpProblem(
                         409,

@@ -1,6 +1,6 @@
 package io.quorate.server.health;
 
-import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.LogStatus;
 import java.util.ArrayList;
@@ -34,7 +34,6 @@ public record ShardHealth(String shard, LogStatus status, boolean healthy, boole
     /** @param maxLag consensus entries that a replica may be behind what it knows to be committed, and still be ready */
     public static ShardHealth of(String shard, LogStatus status, long maxLag) {
         List<String> problems = new ArrayList<>();
-        status.health().ifPresent(problems::add);
         if (status.leader().isEmpty()) {
             problems.add("no leader is known");
         }
@@ -45,7 +44,9 @@ public record ShardHealth(String shard, LogStatus status, boolean healthy, boole
         if (lag > maxLag) {
             problems.add(lag + " entries behind: applied " + status.appliedIndex() + " of " + status.committedIndex());
         }
-        boolean ready = problems.stream().allMatch(ReplicaHealth::isWarning);
+        boolean ready = problems.isEmpty()
+                && status.problemKind().map(ReplicaProblem.Kind::serves).orElse(true);
+        status.health().ifPresent(text -> problems.add(0, text));
         return new ShardHealth(shard, status, status.health().isEmpty(), ready, problems);
     }
 

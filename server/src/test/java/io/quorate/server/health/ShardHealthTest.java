@@ -3,6 +3,7 @@ package io.quorate.server.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -79,6 +80,18 @@ class ShardHealthTest {
         assertThat(judge(status(Optional.of(N1), 5, 5, BOTH, Optional.of("disk full")))
                         .ready())
                 .isFalse();
+    }
+
+    @Test
+    void readinessFollowsTheKindOfAProblemAndNotItsText() {
+        for (ReplicaProblem.Kind kind : ReplicaProblem.Kind.values()) {
+            for (String text : List.of("reworded", "warning: reworded")) {
+                LogStatus status = new LogStatus(N1, Optional.of(N1), 3, new Lsn(5), 5, 5, 0, BOTH, LogVersions.FIRST, Optional.of(text), Optional.of(kind));
+                assertThat(judge(status).ready())
+                        .as("%s: %s", kind, text)
+                        .isEqualTo(kind == ReplicaProblem.Kind.WARNING || kind == ReplicaProblem.Kind.DISPUTED);
+            }
+        }
     }
 
     @Test

@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param peers members by the latest configuration known here
  * @param versions by which entries are applied here now
  * @param health empty if in order, else what is wrong
+ * @param problemKind the kind of {@code health}, and present exactly if that is
  */
 public record LogStatus(
         PeerId self,
@@ -30,7 +31,8 @@ public record LogStatus(
         long receivedBytes,
         List<Peer> peers,
         LogVersions versions,
-        Optional<String> health) {
+        Optional<String> health,
+        Optional<ReplicaProblem.Kind> problemKind) {
     /** Who is behind by more consensus entries has not caught up. Some batches: a follower under load is behind by that all the time. */
     public static final long MAX_LAG_ENTRIES = 1000;
 
@@ -39,6 +41,29 @@ public record LogStatus(
         Objects.requireNonNull(applied, "applied");
         Objects.requireNonNull(versions, "versions");
         peers = List.copyOf(peers);
+        if (health.isPresent() != problemKind.isPresent()) {
+            throw new IllegalArgumentException("problem " + health + " of kind " + problemKind);
+        }
+    }
+
+    /** Creates a status whose problem, if it has one, is classified by the messages of release 0.3. */
+    public LogStatus(
+            PeerId self,
+            Optional<PeerId> leader,
+            long epoch,
+            Lsn applied,
+            long appliedIndex,
+            long committedIndex,
+            long receivedBytes,
+            List<Peer> peers,
+            LogVersions versions,
+            Optional<String> health) {
+        this(self, leader, epoch, applied, appliedIndex, committedIndex, receivedBytes, peers, versions, health, health.map(LegacyMessages::kindOf));
+    }
+
+    /** Returns what is wrong with the replica, with its kind. */
+    public Optional<ReplicaProblem> problem() {
+        return health.map(text -> new ReplicaProblem(problemKind.orElseThrow(), text));
     }
 
     /** Whether this replica leads, as far as it knows itself. */

@@ -63,7 +63,8 @@ public final class LeaderCommand extends CommandGroup {
             description = {
                 "Spreads the leaders of all shards evenly over the nodes.",
                 "After restarts, a few nodes may lead most shards. Leaders move one at a time, and each move briefly"
-                        + " delays that shard's writes. Safe to repeat."
+                        + " delays that shard's writes. No leader moves to a replica that has failed or is behind, or to a"
+                        + " node in maintenance. Safe to repeat."
             },
             footer = {"  quorate leader balance --dry-run", "  quorate leader balance"})
     static final class Balance extends OnCluster implements Callable<Integer> {

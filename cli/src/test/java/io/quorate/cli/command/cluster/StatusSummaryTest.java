@@ -363,6 +363,13 @@ class StatusSummaryTest {
             /shards/0 | `committedIndex`:1001                                    | 7 | replica_behind shard_at_risk
             /shards/0 | `problem`:`warning: x`                                   | 7 | replica_problem
             /shards/0 | `problem`:`warning: its log has forked from that of n1`  | 7 | replica_diverged
+            /shards/0 | `problem`:`x`,`problemKind`:`WARNING`                    | 7 | replica_problem
+            /shards/0 | `problem`:`x`,`problemKind`:`DISPUTED`                   | 7 | replica_diverged
+            /shards/0 | `problem`:`x`,`problemKind`:`DIVERGED`                   | 5 | shard_down replica_diverged
+            /shards/0 | `problem`:`warning: x`,`problemKind`:`FAILED`            | 5 | shard_down replica_problem
+            /shards/0 | `problem`:`warning: x`,`problemKind`:`OF_A_LATER_RELEASE` | 5 | shard_down replica_problem
+            ''        | `findings`:[{`code`:`two_sides`,`message`:`x`}]          | 7 | two_sides
+            ''        | `findings`:[{`code`:`of_a_later_release`,`message`:`x`}] | 7 | replica_problem
             """)
     void eachFaultHasItsCodeAndIsInTheFirstLine(String pointer, String fields, int exit, String codes)
             throws IOException {
@@ -372,6 +379,19 @@ class StatusSummaryTest {
                 .containsExactly(codes.split(" "));
         assertThat(summary.exitCode().status()).isEqualTo(exit);
         assertThat(summary.text()).contains(summary.status().findings().get(0).message());
+    }
+
+    @Test
+    void aNodesActionsReachTheJsonAndAnUnknownKindNeedsAPerson() throws IOException {
+        String actions = "[{`kind`:`command`,`command`:[`repair`]},{`kind`:`of_a_later_release`,`givesUpData`:true}]";
+        ClusterFinding finding = with("", "`findings`:[{`code`:`two_sides`,`message`:`x`,`actions`:" + actions + "}]")
+                .status()
+                .findings()
+                .get(0);
+
+        assertThat(new ObjectMapper().valueToTree(finding.toJson()).get("actions").toString().replace('"', '`'))
+                .isEqualTo("[{`kind`:`command`,`command`:[`repair`],`givesUpData`:false},"
+                        + "{`kind`:`inspect`,`givesUpData`:true}]");
     }
 
     @Test

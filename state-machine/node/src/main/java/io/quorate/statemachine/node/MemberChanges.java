@@ -2,6 +2,9 @@ package io.quorate.statemachine.node;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
+import java.util.Comparator;
+import io.quorate.statemachine.cluster.metadata.FailoverRecord;
+import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.LeaderSpread;
@@ -30,7 +33,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Changes of a shard's members and of its leader, step by step: every one may be repeated after any failure and then goes on where it
@@ -86,7 +88,8 @@ final class MemberChanges {
     List<LeaderMove> balanceLeaders(boolean dryRun) {
         calls.cluster(); // or says why there is none
         List<LeaderMove> moves = new ArrayList<>();
-        for (LeaderSpread.Move move : LeaderSpread.moves(led(calls.everybody().nodes()))) {
+        List<NodeStatus> nodes = calls.everybody().nodes();
+        for (LeaderSpread.Move move : LeaderSpread.moves(LeaderSpread.led(nodes, inMaintenance(nodes)))) {
             Optional<String> error = Optional.empty();
             if (!dryRun) {
                 progress.accept("shard " + move.shard() + " goes from " + move.from() + " to " + move.to());
@@ -103,19 +106,16 @@ final class MemberChanges {
         return moves;
     }
 
-    private static List<LeaderSpread.Led> led(List<NodeStatus> nodes) {
-        Set<PeerId> answering = nodes.stream().map(node -> node.peer()).collect(Collectors.toSet());
+    /** Reads the failover policy from a node that has the metadata. Without one, no node counts as being in maintenance. */
+    private Set<NodeId> inMaintenance(List<NodeStatus> nodes) {
+        StatusRequest copy = new StatusRequest(Optional.of(ShardId.METADATA), Optional.of(MetadataCopy.Revision.NONE));
         return nodes.stream()
-                .flatMap(node -> node.shards().stream())
-                .filter(ReplicaStatus::leads)
-                .map(leader -> new LeaderSpread.Led(
-                        leader.shard(),
-                        leader.self().node(),
-                        leader.peers().stream()
-                                .filter(peer -> peer.role() == Role.VOTER && answering.contains(peer.id()))
-                                .map(peer -> peer.id().node())
-                                .toList()))
-                .toList();
+                .filter(node -> node.replica(ShardId.METADATA).isPresent())
+                .max(Comparator.comparingLong(node -> node.replica(ShardId.METADATA).orElseThrow().appliedLsn()))
+                .flatMap(node -> calls.call(node.address(), StatusRequest.STATUS, copy).metadata())
+                .flatMap(MetadataCopy::policy)
+                .map(FailoverRecord::inMaintenance)
+                .orElse(Set.of());
     }
 
     private static boolean isSelf(ReplicaStatus status, Peer peer) {

@@ -1,5 +1,10 @@
 package io.quorate.statemachine.cluster.admin;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import io.quorate.statemachine.shard.health.LeaderChoice;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
@@ -15,7 +20,7 @@ public final class LeaderSpread {
     /**
      * A shard that has a leader.
      *
-     * @param voters nodes that could lead it, the leader among them
+     * @param voters nodes that could lead it
      */
     public record Led(ShardId shard, NodeId leader, List<NodeId> voters) {
         private Led by(NodeId other) {
@@ -27,6 +32,32 @@ public final class LeaderSpread {
     public record Move(ShardId shard, NodeId from, NodeId to) {}
 
     private LeaderSpread() {}
+
+    /** Returns the shards that these nodes lead, each with the voters that are fit to lead it and not in maintenance. */
+    public static List<Led> led(List<NodeStatus> nodes, Set<NodeId> inMaintenance) {
+        Map<ShardId, List<ReplicaStatus>> replicas = nodes.stream()
+                .flatMap(node -> node.shards().stream())
+                .filter(replica -> !replica.superseded())
+                .collect(Collectors.groupingBy(ReplicaStatus::shard));
+        return nodes.stream()
+                .flatMap(node -> node.shards().stream())
+                .filter(replica -> replica.leads() && !replica.superseded())
+                .map(leader -> new Led(
+                        leader.shard(), leader.node(), successors(leader, replicas.get(leader.shard()), inMaintenance)))
+                .toList();
+    }
+
+    private static List<NodeId> successors(ReplicaStatus leader, List<ReplicaStatus> replicas, Set<NodeId> inMaintenance) {
+        return LeaderChoice.voluntary(leader.peers().stream().flatMap(peer -> replicas.stream()
+                .filter(replica -> replica.self().equals(peer.id()))
+                .map(ReplicaStatus::fitness)
+                .map(fitness -> new LeaderChoice.Contender(
+                        peer.id().node(),
+                        peer.role(),
+                        fitness.grade(),
+                        inMaintenance.contains(peer.id().node()),
+                        fitness.lagEntries()))));
+    }
 
     /**
      * Moves shards one by one, each to the voter that leads the fewest, while that one leads at least two fewer than the leader: so it

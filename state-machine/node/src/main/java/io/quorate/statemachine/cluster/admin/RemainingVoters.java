@@ -1,16 +1,13 @@
 package io.quorate.statemachine.cluster.admin;
 
+import io.quorate.statemachine.shard.health.LeaderChoice;
+import io.quorate.statemachine.shard.health.ReplicaFitness;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.health.DiskGuard;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.Peer;
-import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.quorum.VoterSets;
-import io.quorate.wal.log.LogStatus;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -23,13 +20,30 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
     /** Name of the error where those that are well are no majority. */
     static final String TOO_FEW = "QUORUM_WOULD_BE_LOST";
 
-    private static final String NO_LEADER = "knows no leader";
-    private static final String BEHIND = " entries behind";
+    /** @param fitness empty if it does not answer */
+    record Voter(Peer peer, Optional<ReplicaFitness> fitness) {
+        /** Returns why it does not count. One that has failed may not log any more, and may not come back by itself. */
+        Optional<String> trouble() {
+            if (fitness.isEmpty()) {
+                return Optional.of("does not answer");
+            }
+            ReplicaFitness its = fitness.get();
+            if (!its.logs()) {
+                return its.problem().map(problem -> "has a problem (" + problem.text() + ")");
+            }
+            if (its.isBehind()) {
+                return Optional.of("is " + its.lagEntries() + " entries behind");
+            }
+            return its.connected() ? Optional.empty() : Optional.of("knows no leader");
+        }
 
-    /** @param trouble why it does not count; empty if it is well */
-    record Voter(Peer peer, long appliedIndex, Optional<String> trouble, boolean hasRoom) {
-        Voter(Peer peer, long appliedIndex, Optional<String> trouble) {
-            this(peer, appliedIndex, trouble, true);
+        LeaderChoice.Contender asContender() {
+            return new LeaderChoice.Contender(
+                    peer.id().node(),
+                    peer.role(),
+                    fitness.map(ReplicaFitness::grade).orElse(LeaderChoice.Grade.UNFIT),
+                    false,
+                    fitness.map(ReplicaFitness::lagEntries).orElse(0L));
         }
     }
 
@@ -47,37 +61,12 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
         return new RemainingVoters(
                 shard,
                 staying.stream()
-                        .map(peer -> voter(peer, calls.replicaOn(shard, peer), committed))
+                        .map(peer -> new Voter(peer, calls.replicaOn(shard, peer).map(replica -> replica.fitnessAt(committed))))
                         .toList());
     }
 
-    private static Voter voter(Peer peer, Optional<ReplicaStatus> replica, long committed) {
-        long applied = replica.map(ReplicaStatus::appliedIndex).orElse(-1L);
-        Optional<String> trouble =
-                replica.isEmpty() ? Optional.of("does not answer") : trouble(replica.get(), committed - applied);
-        return new Voter(
-                peer,
-                applied,
-                trouble,
-                replica.flatMap(ReplicaStatus::problem)
-                        .filter(DiskGuard::isMessage)
-                        .isEmpty());
-    }
-
-    /** Who has a problem does not count: whether it still logs is not known, and it may not come back by itself. Below its disk reserve, it logs. */
-    private static Optional<String> trouble(ReplicaStatus replica, long behind) {
-        Optional<String> problem = replica.problem();
-        if (problem.isPresent() && !ReplicaHealth.isWarning(problem.get()) && !DiskGuard.isMessage(problem.get())) {
-            return Optional.of("has a problem (" + problem.get() + ")");
-        }
-        if (behind > LogStatus.MAX_LAG_ENTRIES) {
-            return Optional.of("is " + behind + BEHIND);
-        }
-        return replica.leader().isPresent() ? Optional.empty() : Optional.of(NO_LEADER);
-    }
-
     private List<Voter> well() {
-        return voters.stream().filter(voter -> voter.trouble().isEmpty()).toList();
+        return voters.stream().filter(voter -> voter.fitness().filter(ReplicaFitness::counts).isPresent()).toList();
     }
 
     private int needed() {
@@ -88,15 +77,13 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
     public boolean areSettling() {
         return !areQuorum()
                 && voters.stream()
-                                .filter(voter -> voter.trouble()
-                                        .filter(why -> !why.equals(NO_LEADER) && !why.endsWith(BEHIND))
-                                        .isEmpty())
+                                .filter(voter -> voter.fitness().filter(ReplicaFitness::logs).isPresent())
                                 .count()
                         >= needed();
     }
 
     private boolean canTakeWrites() {
-        return well().stream().anyMatch(voter -> voter.hasRoom() && voter.peer().role() == Role.VOTER);
+        return !LeaderChoice.voluntary(voters.stream().map(Voter::asContender)).isEmpty();
     }
 
     /** @throws AdminException {@code QUORUM_WOULD_BE_LOST} if only the leaving voter has the disk space to lead */
@@ -152,10 +139,9 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
 
     /** Of those that are well and hold data, the one that has applied most. */
     public Peer heir() {
-        return well().stream()
-                .filter(voter -> voter.peer().role().holdsData())
-                .max(Comparator.comparing(Voter::hasRoom).thenComparingLong(Voter::appliedIndex))
-                .map(Voter::peer)
+        return LeaderChoice.forced(voters.stream().map(Voter::asContender)).stream()
+                .flatMap(node -> voters.stream().map(Voter::peer).filter(peer -> peer.id().node().equals(node)))
+                .findFirst()
                 .orElseThrow(() -> new AdminException(
                         "BEHIND", "no voter that stays can lead shard " + shard + " now: " + troubles()));
     }

@@ -17,6 +17,13 @@ public final class FailoverRecord {
 
     private FailoverRecord() {}
 
+    /** Returns the nodes that a stored policy has in maintenance. */
+    public static Set<NodeId> inMaintenance(JsonNode policy) {
+        Set<NodeId> nodes = new TreeSet<>();
+        policy.path(MAINTENANCE).forEach(name -> nodes.add(new NodeId(name.asText())));
+        return nodes;
+    }
+
     /** Returns the nodes for a new shard: without drained nodes, nodes in maintenance and spares, as far as enough others remain. */
     public static Set<NodeId> placeable(MetadataShard metadata, Map<NodeId, NodeRecord> nodes, int replicas) {
         JsonNode policy = metadata.get(KEY).orElseGet(DescriptorJson::object).path(POLICY);

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.metadata;
 
+import io.quorate.wal.log.ReplicaProblem;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,7 +12,6 @@ import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
@@ -115,7 +115,7 @@ public final class MetadataShard {
     /** @throws AdminException {@code DISK_FULL} if this node is among the members of a new shard, and below its disk reserve */
     public void checkRoomFor(List<Peer> members) {
         LogStatus status = shard.status();
-        Optional<String> full = status.health().filter(DiskGuard::isMessage);
+        Optional<String> full = status.problem().filter(problem -> problem.kind() == ReplicaProblem.Kind.DISK_FULL).map(ReplicaProblem::text);
         if (full.isPresent() && members.stream().map(Peer::id).anyMatch(status.self()::equals)) {
             throw new AdminException("DISK_FULL", full.get());
         }

@@ -2,6 +2,7 @@ package io.quorate.statemachine.cluster.rpc;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
+import io.quorate.wal.log.ReplicaProblem;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
@@ -336,10 +337,11 @@ public final class ClusterCalls implements AutoCloseable {
             silent.append(silent.isEmpty() ? ": " : "; ").append(failure.getMessage());
         });
         NodeProblems.of(walk.statuses().values(), shard).forEach(problem -> {
-            if (!NodeProblems.mayBeOpening(problem)) {
-                tell(problem);
+            // Every replica is closed while it opens, so that is worth mentioning only after a call has failed.
+            if (problem.kind() != ReplicaProblem.Kind.CLOSED) {
+                tell(problem.text());
             }
-            silent.append(silent.isEmpty() ? ": " : "; ").append(problem);
+            silent.append(silent.isEmpty() ? ": " : "; ").append(problem.text());
         });
         return new AdminException(
                 "NO_LEADER",
@@ -354,7 +356,7 @@ public final class ClusterCalls implements AutoCloseable {
         NodeWalk walk = walk(shard);
         walk.find(starts(), (address, status) -> Optional.empty());
         walk.find(registered(walk), (address, status) -> Optional.empty());
-        return NodeProblems.of(walk.statuses().values(), shard);
+        return NodeProblems.of(walk.statuses().values(), shard).stream().map(ReplicaProblem::text).toList();
     }
 
     /** Refuses where it is certain, or all that can be said, that the seeds are parts of no cluster. */

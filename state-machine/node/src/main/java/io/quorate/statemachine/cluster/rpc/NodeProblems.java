@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.rpc;
 
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -35,29 +36,28 @@ public final class NodeProblems {
     }
 
     /** What these nodes say is wrong with themselves, and with their replicas of a shard and of the metadata. */
-    static List<String> of(Collection<NodeStatus> statuses, ShardId shard) {
-        List<String> problems = new ArrayList<>();
+    static List<ReplicaProblem> of(Collection<NodeStatus> statuses, ShardId shard) {
+        List<ReplicaProblem> problems = new ArrayList<>();
         for (NodeStatus status : statuses) {
             NodeId node = status.node();
-            status.outOfService().ifPresent(why -> problems.add("node " + node + ": " + why));
-            problemOf(status, shard).ifPresent(why -> problems.add(shard + " on " + node + ": " + why));
+            status.outOfService().ifPresent(why -> problems.add(ReplicaProblem.failed("node " + node + ": " + why)));
+            problemOf(status, shard).ifPresent(why -> problems.add(located(why, shard, node)));
             if (!shard.equals(MetadataShard.ID)) {
                 problemOf(status, MetadataShard.ID)
                         .filter(why -> !problemOf(status, shard).equals(Optional.of(why)))
-                        .ifPresent(why -> problems.add(MetadataShard.ID + " on " + node + ": " + why));
+                        .ifPresent(why -> problems.add(located(why, MetadataShard.ID, node)));
             }
         }
         return problems;
     }
 
-    /** Every replica reports this while it opens, in every release, so it is worth mentioning only after a call has failed. */
-    static boolean mayBeOpening(String problem) {
-        return problem.contains(" is closed on this node: ");
+    private static ReplicaProblem located(ReplicaProblem problem, ShardId shard, NodeId node) {
+        return new ReplicaProblem(problem.kind(), shard + " on " + node + ": " + problem.text());
     }
 
-    private static Optional<String> problemOf(NodeStatus status, ShardId shard) {
+    private static Optional<ReplicaProblem> problemOf(NodeStatus status, ShardId shard) {
         return status.replica(shard)
-                .flatMap(ReplicaStatus::problem)
-                .or(() -> Optional.ofNullable(status.unopened().get(shard.value())));
+                .flatMap(ReplicaStatus::classifiedProblem)
+                .or(() -> Optional.ofNullable(status.unopened().get(shard.value())).map(ReplicaProblem::failed));
     }
 }

@@ -1,5 +1,9 @@
 package io.quorate.statemachine.cluster.status;
 
+import java.util.stream.Stream;
+import io.quorate.statemachine.shard.health.ReplicaFitness;
+import io.quorate.wal.log.LegacyMessages;
+import io.quorate.wal.log.ReplicaProblem;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
@@ -30,6 +34,7 @@ import java.util.Optional;
  * @param superseded whether its node does not let it serve
  * @param slots only in the brief form, where a leader also counts the stripe parts
  * @param address where it was found as the leader; otherwise empty
+ * @param problemKind names the kind of {@code problem}; empty without one, and from a node of release 0.3 or earlier
  */
 public record ReplicaStatus(
         ShardId shard,
@@ -61,11 +66,40 @@ public record ReplicaStatus(
         @IfSet List<AdminReplies.SlotInfo> slots,
         @IfSet long stripeParts,
         @IfSet long missingStripeParts,
-        @IfSet String address) {
+        @IfSet String address,
+        @IfSet String problemKind) {
     public ReplicaStatus {
         consensus = consensus.isEmpty() ? Consensus.RAFT.engine() : consensus;
         peers = List.copyOf(peers);
         slots = List.copyOf(slots);
+    }
+
+    /** Creates the report of a node that does not name the kind of its problem. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // Release 0.3 has this constructor.
+    public ReplicaStatus(ShardId shard, String application, Generation generation, String consensus, Optional<ShardDescriptor> descriptor, PeerId self, Optional<PeerId> leader, boolean leads, long epoch, long appliedLsn, long appliedIndex, long committedIndex, long receivedBytes, Optional<LogVersions> versions, Optional<String> problem, List<Peer> peers, boolean comparesMembers, Optional<String> stripes, boolean guarded, Optional<Boolean> fenced, Optional<Boolean> standby, Optional<Boolean> copying, Optional<Integer> life, Optional<Bytes> history, Optional<Lsn> fork, boolean superseded, List<AdminReplies.SlotInfo> slots, long stripeParts, long missingStripeParts, String address) {
+        this(shard, application, generation, consensus, descriptor, self, leader, leads, epoch, appliedLsn, appliedIndex, committedIndex, receivedBytes, versions, problem, peers, comparesMembers, stripes, guarded, fenced, standby, copying, life, history, fork, superseded, slots, stripeParts, missingStripeParts, address, "");
+    }
+
+    /** Returns its problem with the kind. A kind that only a later release knows counts as a failure. */
+    public Optional<ReplicaProblem> classifiedProblem() {
+        return problem.map(text -> new ReplicaProblem(
+                problemKind.isEmpty()
+                        ? LegacyMessages.kindOf(text)
+                        : Stream.of(ReplicaProblem.Kind.values())
+                                .filter(kind -> kind.name().equals(problemKind))
+                                .findFirst()
+                                .orElse(ReplicaProblem.Kind.FAILED),
+                text));
+    }
+
+    /** Returns what it can do for its shard, given the highest index that is known to be committed. */
+    public ReplicaFitness fitnessAt(long committed) {
+        return new ReplicaFitness(classifiedProblem(), leader.isPresent() || isMultiMaster(), committed - appliedIndex);
+    }
+
+    /** Returns what it can do for its shard, as far as it knows itself. */
+    public ReplicaFitness fitness() {
+        return fitnessAt(committedIndex);
     }
 
     /** Returns a copy with the address at which it was found. */

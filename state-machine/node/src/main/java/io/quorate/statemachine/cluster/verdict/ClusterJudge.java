@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.verdict;
 
+import io.quorate.wal.log.LegacyMessages;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -8,7 +9,6 @@ import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
@@ -365,7 +365,7 @@ final class ClusterJudge {
             boolean differed = setAside.stream()
                     .anyMatch(kept -> kept.node().equals(node)
                             && kept.shard().name().equals(shard)
-                            && ReplicaComparisons.isDifference(kept.reason()));
+                            && LegacyMessages.kindOf(kept.reason()).isDifference());
             addOfReplica(
                     differed ? Code.REPLICA_DIVERGED : Code.REPLICA_MISSING, node, shard, "the node does not have it");
         } else if (member.isWell()) {
@@ -373,8 +373,8 @@ final class ClusterJudge {
                     .ifPresent(seen -> addOfReplica(Code.REPLICA_SUSPECT, node, shard, seen.reason()));
         } else {
             ReplicaStatus replica = member.replica().get();
-            Code code = replica.problem()
-                    .map(text -> ReplicaComparisons.isDifference(text) ? Code.REPLICA_DIVERGED : Code.REPLICA_PROBLEM)
+            Code code = replica.classifiedProblem()
+ .map(problem -> problem.kind().isDifference() ? Code.REPLICA_DIVERGED : Code.REPLICA_PROBLEM)
                     .orElse(ShardCondition.isBehind(replica) ? Code.REPLICA_BEHIND : Code.REPLICA_PROBLEM);
             addOfReplica(code, node, shard, ShardCondition.complaint(replica).orElseThrow());
         }

@@ -3,9 +3,7 @@ package io.quorate.statemachine.cluster.verdict;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
-import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.Peer;
-import io.quorate.wal.log.LogStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -33,8 +31,7 @@ public record ShardCondition(
 
         /** Returns whether it takes part in commits. */
         boolean works() {
-            return replica.isPresent()
-                    && replica.get().problem().map(ReplicaHealth::isWarning).orElse(true);
+            return replica.isPresent() && replica.get().fitness().serves();
         }
 
         boolean isWell() {
@@ -47,7 +44,7 @@ public record ShardCondition(
         if (replica.problem().isPresent()) {
             return replica.problem();
         }
-        if (replica.leader().isEmpty() && !replica.isMultiMaster()) {
+        if (!replica.fitness().connected()) {
             return Optional.of("no leader is known");
         }
         return isBehind(replica)
@@ -56,7 +53,7 @@ public record ShardCondition(
     }
 
     public static boolean isBehind(ReplicaStatus replica) {
-        return replica.committedIndex() - replica.appliedIndex() > LogStatus.MAX_LAG_ENTRIES;
+        return replica.fitness().isBehind();
     }
 
     public ShardRecord.State lifecycle() {

@@ -193,7 +193,8 @@ final class StatusOperation {
                 !full && standing.isPresent() ? SlotOperations.list(shard) : List.of(),
                 parts,
                 parts > 0 ? StripeKeeper.missingParts(shard) : 0,
-                "");
+                "",
+                status.problemKind().map(Enum::name).orElse(""));
     }
 
     private Optional<MetadataCopy> metadataAfter(MetadataCopy.Revision known) {

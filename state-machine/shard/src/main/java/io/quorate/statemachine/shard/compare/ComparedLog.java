@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.compare;
 
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.replica.LogRun;
 import io.quorate.statemachine.shard.apply.ChainListener;
@@ -78,7 +79,7 @@ final class ComparedLog implements ChainListener {
             }
         });
         floor = Math.max(floor, lostUpTo);
-        replica.warnOfLog(lossWarning(logEnd));
+        replica.warnOfLog(lossWarning(logEnd).map(ReplicaProblem::warning));
     }
 
     @Override
@@ -245,13 +246,12 @@ final class ComparedLog implements ChainListener {
         if (beforeRestart.filter(chain::contradicts).isPresent()) {
             stop("what it had applied before its restart");
         } else if (opponents.isEmpty()) {
-            replica.warnOfLog(floorWarning().or(() -> lossWarning(chain.through())));
+            replica.warnOfLog(floorWarning().or(() -> lossWarning(chain.through())).map(ReplicaProblem::warning));
         } else if (Verdicts.losesFork(
                 group.peers(), opponents, allies(opponents), opponents.stream().anyMatch(this::leads))) {
             stop("that of " + Verdicts.names(opponents));
         } else {
-            replica.warnOfLog(Optional.of(ReplicaComparisons.FORKED + Verdicts.names(opponents)
-                    + "; start all voters, so that the smaller side is set aside"));
+            replica.warnOfLog(Optional.of(new ReplicaProblem(ReplicaProblem.Kind.DISPUTED, ReplicaComparisons.FORKED + Verdicts.names(opponents) + "; start all voters, so that the smaller side is set aside")));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.compare;
 
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
@@ -37,7 +38,7 @@ final class ComparedReplica {
     private final AtomicBoolean settingAside = new AtomicBoolean();
     private volatile Optional<String> stopped = Optional.empty();
     private volatile boolean disputed;
-    private volatile Optional<String> logWarning = Optional.empty();
+    private volatile Optional<ReplicaProblem> logWarning = Optional.empty();
 
     ComparedReplica(
             HostedShard shard,
@@ -81,7 +82,7 @@ final class ComparedReplica {
                             + host.self().node() + "' and then 'quorate peers add " + name() + " "
                             + host.addresses().addressOf(host.self(), "HOST:PORT") + "'";
             stopped = Optional.of(reason);
-            health.refuse(reason);
+            health.refuse(new ReplicaProblem(ReplicaProblem.Kind.DIVERGED, reason));
             log.error("[{}/{}] {}", host.self(), name(), reason);
         }
         setAsideIfStopped();
@@ -118,16 +119,16 @@ final class ComparedReplica {
         }
     }
 
-    void warnOfLog(Optional<String> warning) {
+    void warnOfLog(Optional<ReplicaProblem> warning) {
         if (!warning.equals(logWarning)) {
-            warning.ifPresent(text -> log.warn("[{}/{}] {}", host.self(), name(), text));
+            warning.ifPresent(its -> log.warn("[{}/{}] {}", host.self(), name(), its.text()));
             logWarning = warning;
             showWarning();
         }
     }
 
     private synchronized void showWarning() {
-        health.warn(disputed ? Optional.of(disputeText()) : logWarning);
+        health.notice(disputed ? Optional.of(new ReplicaProblem(ReplicaProblem.Kind.DISPUTED, disputeText())) : logWarning);
     }
 
     private String disputeText() {

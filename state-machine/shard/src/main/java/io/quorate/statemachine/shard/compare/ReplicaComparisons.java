@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.compare;
 
+import io.quorate.wal.log.LegacyMessages;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
@@ -40,7 +41,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -139,9 +139,10 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         Files.deleteIfExists(markFile(directory, group));
     }
 
-    /** Returns whether a replica's problem, or the reason why it was set aside, is that it differs from its peers. */
+    /** @deprecated use the kind of {@link io.quorate.wal.log.LogStatus#problem} */
+    @Deprecated
     public static boolean isDifference(String problem) {
-        return Stream.of(DIFFERS, DISPUTED, FORKED).anyMatch(problem::contains);
+        return LegacyMessages.kindOf(problem).isDifference();
     }
 
     /** Counts the replicas in a data directory that were set aside for a difference, or whose state is disputed. */

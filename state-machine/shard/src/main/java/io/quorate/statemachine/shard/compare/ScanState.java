@@ -1,5 +1,7 @@
 package io.quorate.statemachine.shard.compare;
 
+import io.quorate.wal.log.LegacyMessages;
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.MultiMasterGroup;
@@ -10,7 +12,8 @@ import java.util.Optional;
  * A replica's part in a comparison of states.
  *
  * @param problem why it cannot take part; empty if it can
- * @param index how far its store is now; -1 in a shard without a total order
+ * @param index how far its store is now; -1 in a shard without a total order. With a problem, it tells whether the replica
+ *     was stopped for a difference, in a way that earlier releases ignore
  * @param position identifies the pinned state: its index or its version vector; empty until it is pinned
  */
 record ScanState(
@@ -19,8 +22,21 @@ record ScanState(
         Optional<Bytes> position,
         long readBytes,
         Optional<MultiMasterGroup.Fingerprint> digest) {
+    private static final long FAILED = -2;
+    private static final long DIVERGED = -3;
+
     static ScanState failed(String problem) {
-        return new ScanState(problem, -1, Optional.empty(), 0, Optional.empty());
+        return new ScanState(problem, problem.isEmpty() ? -1 : FAILED, Optional.empty(), 0, Optional.empty());
+    }
+
+    static ScanState failed(ReplicaProblem problem) {
+        long index = problem.kind() == ReplicaProblem.Kind.DIVERGED ? DIVERGED : FAILED;
+        return new ScanState(problem.text(), index, Optional.empty(), 0, Optional.empty());
+    }
+
+    /** Returns whether it cannot take part because it was stopped for a difference. */
+    boolean isDiverged() {
+        return index == DIVERGED || index != FAILED && LegacyMessages.kindOf(problem) == ReplicaProblem.Kind.DIVERGED;
     }
 
     Bytes encode() {

@@ -193,7 +193,7 @@ final class StateComparison {
                 missed.remove(peer);
                 active.put(peer, state);
                 if (!state.problem().isEmpty()) {
-                    drop(peer, state.problem());
+                    drop(peer, state.isDiverged() ? Result.DIFFERENT : Result.NOT_COMPARED, state.problem());
                 }
             } catch (ExecutionException e) {
                 if (kind != Kind.POLL || missed.merge(peer, 1, Integer::sum) >= MAX_MISSED_POLLS) {
@@ -209,8 +209,11 @@ final class StateComparison {
     }
 
     private void drop(Peer peer, String why) {
+        drop(peer, Result.NOT_COMPARED, why);
+    }
+
+    private void drop(Peer peer, Result result, String why) {
         active.remove(peer);
-        Result result = why.startsWith(ReplicaComparisons.DIFFERS) ? Result.DIFFERENT : Result.NOT_COMPARED;
         results.add(new Replica(peer.id().node().value(), result, 0, 0, "", why));
     }
 

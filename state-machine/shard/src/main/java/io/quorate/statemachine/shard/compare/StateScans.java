@@ -1,5 +1,7 @@
 package io.quorate.statemachine.shard.compare;
 
+import io.quorate.wal.log.LegacyMessages;
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.statemachine.shard.apply.StateReader;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.store.StateStoreException;
@@ -54,7 +56,15 @@ final class StateScans {
             if (scans.size() >= MAX_SCANS) {
                 throw StateReader.unavailable("its node takes part in " + MAX_SCANS + " comparisons already");
             }
-            scans.put(id, new StateScan(usable(group, in.text()), in.number()));
+            String shard = in.text();
+            long index = in.number();
+            ComparedReplica replica = replicas.get(group);
+            Optional<ReplicaProblem> obstacle =
+                    replica != null && replica.isServed() ? replica.health.failure() : Optional.of(absence(shard));
+            if (obstacle.isPresent()) {
+                return ScanState.failed(obstacle.get());
+            }
+            scans.put(id, new StateScan(replica, index));
         }
         StateScan scan = scans.get(id);
         if (scan == null) {
@@ -73,19 +83,12 @@ final class StateScans {
         return scan.state();
     }
 
-    private ComparedReplica usable(UUID group, String shard) {
-        ComparedReplica replica = replicas.get(group);
-        if (replica == null || !replica.isServed()) {
-            throw StateReader.unavailable(host.kept().list().stream()
-                    .filter(kept -> kept.shard().name().equals(shard))
-                    .map(SetAsideReplica::reason)
-                    .findAny()
-                    .orElse("its node does not have the shard"));
-        }
-        replica.health.problem().ifPresent(problem -> {
-            throw StateReader.unavailable(problem);
-        });
-        return replica;
+    private ReplicaProblem absence(String shard) {
+        return host.kept().list().stream()
+                .filter(kept -> kept.shard().name().equals(shard))
+                .map(kept -> new ReplicaProblem(LegacyMessages.kindOf(kept.reason()), kept.reason()))
+                .findAny()
+                .orElse(ReplicaProblem.failed("its node does not have the shard"));
     }
 
     /** Each replica decides by the members that it has now, because they may have changed during a long scan. */

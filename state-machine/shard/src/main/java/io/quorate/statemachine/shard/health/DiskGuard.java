@@ -1,5 +1,7 @@
 package io.quorate.statemachine.shard.health;
 
+import io.quorate.wal.log.LegacyMessages;
+import io.quorate.wal.log.ReplicaProblem;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -70,9 +72,10 @@ public final class DiskGuard {
         return retainedBytes > MIN_RETAINED_BYTES && retainedBytes / 3 > spareBytes();
     }
 
-    /** Recognizes the {@link #message} of any release. */
+    /** @deprecated use the kind of {@link io.quorate.wal.log.LogStatus#problem} */
+    @Deprecated
     public static boolean isMessage(String problem) {
-        return problem.startsWith("the disk of ") && problem.contains(" less than the reserve of ");
+        return LegacyMessages.kindOf(problem) == ReplicaProblem.Kind.DISK_FULL;
     }
 
     public String message() {

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.shard.health;
 
+import io.quorate.wal.log.LegacyMessages;
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.replica.EntryHeldException;
 import io.quorate.statemachine.replica.SkippedEntryAppliedException;
@@ -17,7 +19,7 @@ public final class ReplicaHealth {
 
     private final String engine;
     private final Activity activity = new Activity();
-    private volatile Optional<String> warning = Optional.empty();
+    private volatile Optional<ReplicaProblem> warning = Optional.empty();
 
     private String parked;
     /** Where it is parked, if it is so since the application failed, or that entry is held. */
@@ -29,7 +31,7 @@ public final class ReplicaHealth {
     private String logFailure;
     private boolean divisionClosed;
     /** Why this process must not take part, if so. */
-    private Optional<String> refusal = Optional.empty();
+    private Optional<ReplicaProblem> refusal = Optional.empty();
     /** Log or apply stand still; unlike a failure that may pass. */
     private Optional<ProgressWatch.Finding> standstill = Optional.empty();
 
@@ -146,7 +148,12 @@ public final class ReplicaHealth {
     }
 
     /** This process must not take part, ever. */
-    public synchronized void refuse(String why) {
+    public void refuse(String why) {
+        refuse(ReplicaProblem.failed(why));
+    }
+
+    /** Stops the replica permanently, for a problem of any kind. */
+    public synchronized void refuse(ReplicaProblem why) {
         activity.note();
         refusal = Optional.of(why);
     }
@@ -162,7 +169,7 @@ public final class ReplicaHealth {
     /** Stops a replica whose store does not open, and returns true if nothing else forbids reopening its group. */
     public synchronized boolean storeFailed(String why) {
         boolean mayReopen = !logBroken && !closing && refusal.isEmpty();
-        refuse(refusal.orElse(why));
+        refuse(refusal.orElse(ReplicaProblem.failed(why)));
         return mayReopen;
     }
 
@@ -190,7 +197,7 @@ public final class ReplicaHealth {
     /** Empty if all is well. */
     public synchronized Optional<String> problem() {
         if (refusal.isPresent()) {
-            return refusal;
+            return refusal.map(ReplicaProblem::text);
         }
         if (parked != null) {
             return Optional.of(parked);
@@ -204,18 +211,34 @@ public final class ReplicaHealth {
         return divisionClosed && !closing ? Optional.of("its Raft division is closed") : Optional.empty();
     }
 
+    /** Returns {@link #problem} with its kind. */
+    public synchronized Optional<ReplicaProblem> failure() {
+        return refusal.or(() -> problem().map(ReplicaProblem::failed));
+    }
+
     /** Sets or clears something that needs an operator, but does not keep this replica from serving. */
     public void warn(Optional<String> text) {
+        notice(text.map(ReplicaProblem::warning));
+    }
+
+    /** Does what {@link #warn} does, for a problem of any kind with which the replica serves. */
+    public void notice(Optional<ReplicaProblem> problem) {
         activity.note();
-        warning = text.map(WARNING::concat);
+        warning = problem.map(its -> new ReplicaProblem(its.kind(), WARNING + its.text()));
     }
 
     public Optional<String> warning() {
+        return warning.map(ReplicaProblem::text);
+    }
+
+    /** Returns {@link #warning} with its kind. */
+    public Optional<ReplicaProblem> noticed() {
         return warning;
     }
 
-    /** Returns true if a replica that reports this problem still takes part in commits. */
+    /** @deprecated use the kind of {@link io.quorate.wal.log.LogStatus#problem} */
+    @Deprecated
     public static boolean isWarning(String problem) {
-        return problem.startsWith(WARNING) || TransferBackoff.isTransferProblem(problem);
+        return LegacyMessages.kindOf(problem).serves();
     }
 }

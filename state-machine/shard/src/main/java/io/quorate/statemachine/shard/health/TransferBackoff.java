@@ -29,10 +29,7 @@ public final class TransferBackoff {
         this.follower = follower;
     }
 
-    /** Returns whether a replica's problem is a failing transfer, which does not keep the leader from taking part in commits. */
-    public static boolean isTransferProblem(String problem) {
-        return problem.startsWith(PROBLEM);
-    }
+    
 
     /** Returns whether a transfer may start now. */
     public synchronized boolean isDue(long nowNanos) {

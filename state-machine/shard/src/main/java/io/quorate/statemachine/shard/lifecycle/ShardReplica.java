@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.wal.log.ReplicaProblem;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.host.HostedShard;
@@ -433,6 +434,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     @Override
     public LogStatus status() {
         List<Peer> peers = shared.addresses().locate(group.peers());
+        Optional<ReplicaProblem> problem = problem(peers);
         return new LogStatus(
                 shared.self(),
                 group.leader().map(Peer::id),
@@ -443,20 +445,23 @@ final class ShardReplica implements HostedShard, GroupEvents {
                 group.receivedBytes(),
                 peers,
                 state.facts().versions(),
-                problem(peers));
+                problem.map(ReplicaProblem::text),
+                problem.map(ReplicaProblem::kind));
     }
 
-    private Optional<String> problem(List<Peer> peers) {
-        return health.problem()
-                .or(committed::problem)
-                .or(group::problem)
-                .or(() -> miscast(peers))
-                .or(() -> context.isClosed() ? Optional.of(context.closed()) : Optional.empty())
-                .or(() -> shared.disk().isFull() ? Optional.of(shared.disk().message()) : Optional.empty())
-                .or(state.facts().standing()::problem)
-                .or(group::followerProblem)
-                .or(health::warning)
-                .or(timers::problem);
+    private Optional<ReplicaProblem> problem(List<Peer> peers) {
+        return health.failure()
+                .or(() -> committed.problem().or(group::problem).or(() -> miscast(peers)).map(ReplicaProblem::failed))
+                .or(() -> context.isClosed()
+                        ? Optional.of(new ReplicaProblem(ReplicaProblem.Kind.CLOSED, context.closed()))
+                        : Optional.empty())
+                .or(() -> shared.disk().isFull()
+                        ? Optional.of(ReplicaProblem.diskFull(shared.disk().message()))
+                        : Optional.empty())
+                .or(() -> state.facts().standing().problem().map(ReplicaProblem::failed))
+                .or(() -> group.followerProblem().map(ReplicaProblem::warning))
+                .or(health::noticed)
+                .or(() -> timers.problem().map(ReplicaProblem::warning));
     }
 
     private Optional<String> miscast(List<Peer> peers) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.multimaster;
 
+import io.quorate.wal.log.ReplicaProblem;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.AppendListener;
@@ -265,6 +266,11 @@ public final class MultiMasterReplica implements HostedShard {
     @Override
     public LogStatus status() {
         MultiMasterGroup.Progress now = group.progress();
+        Optional<ReplicaProblem> problem = now.problem()
+                .map(ReplicaProblem::failed)
+                .or(health()::failure)
+                .or(() -> store.diskFull().map(ReplicaProblem::diskFull))
+                .or(health()::noticed);
         return new LogStatus(
                 node.self(),
                 Optional.empty(),
@@ -275,7 +281,8 @@ public final class MultiMasterReplica implements HostedShard {
                 now.receivedBytes(),
                 node.addresses().locate(now.peers()),
                 LogVersions.FIRST,
-                now.problem().or(health()::problem).or(store::diskFull).or(health()::warning));
+                problem.map(ReplicaProblem::text),
+                problem.map(ReplicaProblem::kind));
     }
 
     @Override

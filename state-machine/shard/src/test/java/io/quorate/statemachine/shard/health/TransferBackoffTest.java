@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.wal.log.LegacyMessages;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +39,7 @@ class TransferBackoffTest {
         fail(1, true);
         assertThat(backoff.problem().orElseThrow())
                 .contains("n2", "3 times", "no room")
-                .matches(TransferBackoff::isTransferProblem);
+                .matches(text -> LegacyMessages.kindOf(text).serves(), "a warning for release 0.3, too");
         backoff.reset();
         assertThat(backoff.problem()).isEmpty();
         assertThat(backoff.isDue(0)).isTrue();
