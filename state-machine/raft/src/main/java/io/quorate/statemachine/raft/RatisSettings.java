@@ -16,7 +16,8 @@ import org.apache.ratis.conf.RaftProperties;
  * @param electionTimeoutMin a follower that hears nothing for this long campaigns; a heartbeat is due at half of it, or after
  *     75 ms with the default timeouts
  * @param electionTimeoutMax upper bound of the random part; above the minimum
- * @param segmentBytes size of a Raft log segment; as much heap, too, since Ratis keeps the entries of the newest one of each shard
+ * @param segmentBytes size of a Raft log segment; as much heap, too, since Ratis keeps the entries of the newest one of each shard.
+ *     The default sizes of segment and cache shrink in proportion to a heap below 3 GiB
  * @param writeBufferBytes direct memory of a shard's log writer; above {@code appenderBytes}
  * @param appenderBytes largest Raft entry and largest message to a follower; above the largest batch by {@value #ENTRY_OVERHEAD_BYTES}
  * @param cachedSegmentBytes heap of a shard for recent entries
@@ -47,6 +48,7 @@ public record RatisSettings(
      */
     static final int ENTRY_OVERHEAD_BYTES = 1024 + WriteLimits.SHIPPING_BYTES;
 
+    private static final int SEGMENTS_IN_HEAP = 96;
     private static final Duration SEND_DELAY = Duration.ofMillis(10);
 
     private static final Duration DEFAULT_TIMEOUT_MIN = Duration.ofMillis(1500);
@@ -200,6 +202,30 @@ public record RatisSettings(
     private String retryPolicy() {
         long heartbeatMillis = Math.min(500, pace().toMillis() / 4);
         return Math.max(10, heartbeatMillis - 40) + "ms,10, " + Math.max(100, heartbeatMillis) + "ms,1000000";
+    }
+
+    /**
+     * Returns these settings with the default log cache scaled to the heap. Ratis keeps each shard's open segment and its cache in the
+     * heap, so a client could otherwise fill a small one by writing to a few shards. Other sizes than the default are kept.
+     */
+    RatisSettings fittedTo(long heapBytes) {
+        RatisSettings defaults = lan();
+        if (segmentBytes != defaults.segmentBytes || cachedSegmentBytes != defaults.cachedSegmentBytes) {
+            return this;
+        }
+        int fitted = (int) Math.min(segmentBytes, Math.max(appenderBytes, heapBytes / SEGMENTS_IN_HEAP));
+        return new RatisSettings(
+                electionTimeoutMin,
+                electionTimeoutMax,
+                fitted,
+                writeBufferBytes,
+                appenderBytes,
+                fitted + fitted / 2,
+                keptEntries,
+                keptBytes,
+                batches,
+                sendDelay,
+                frames);
     }
 
     RaftProperties toProperties(Path storage) {

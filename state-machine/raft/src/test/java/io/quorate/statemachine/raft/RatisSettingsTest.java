@@ -63,6 +63,16 @@ class RatisSettingsTest {
                 .isEqualTo(LAN.segmentBytes());
     }
 
+    @Test
+    void onlyTheDefaultLogCacheShrinksWithTheHeap() {
+        assertThat(LAN.fittedTo(3L << 30)).isEqualTo(LAN);
+        assertThat(LAN.fittedTo(Long.MAX_VALUE)).isEqualTo(LAN);
+        assertThat(LAN.fittedTo(768 << 20).segmentBytes()).isEqualTo(8 << 20);
+        assertThat(LAN.fittedTo(768 << 20).cachedSegmentBytes()).isEqualTo(12 << 20);
+        assertThat(LAN.fittedTo(64 << 20).segmentBytes()).isEqualTo(LAN.appenderBytes());
+        assertThat(RatisSettings.manyShards().fittedTo(64 << 20)).isEqualTo(RatisSettings.manyShards());
+    }
+
     /** So that one is on its way to the followers while another is written or applied. */
     @Test
     void everyPresetKeepsMoreThanOneBatchInFlight() {
