@@ -58,7 +58,7 @@ final class ShardBackup {
     }
 
     SavedShard copy(ShardId name) throws IOException {
-        ReplicaStatus status = calls.awaitLeaderOrMaster(name, calls.deadline());
+        ReplicaStatus status = calls.awaitReadyLeader(name, calls.deadline());
         ShardDescriptor shard = status.descriptor().orElseThrow().withPeers(status.peers());
         if (status.isMultiMaster()) {
             Optional<SavedState> state = copyState(name, GOSSIP_STATE, () -> completeReplica(shard));

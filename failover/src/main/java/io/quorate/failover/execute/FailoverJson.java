@@ -112,12 +112,12 @@ public final class FailoverJson {
             Optional<Peer> target,
             @OrEmpty String reason,
             List<RankedNode> candidates,
- Optional<FailoverAction.Purpose> purpose) {
+            Optional<FailoverAction.Purpose> purpose) {
         FailoverAction value() {
             Optional<ShardConfiguration> about =
                     shard.map(id -> new ShardConfiguration(id, new Generation(generation), members.orElse(List.of())));
             return purpose.map(known -> new FailoverAction(kind, peer, about, target, reason, candidates, known))
-.orElseGet(() -> new FailoverAction(kind, peer, about, target, reason, candidates));
+                    .orElseGet(() -> new FailoverAction(kind, peer, about, target, reason, candidates));
         }
     }
 
@@ -166,6 +166,6 @@ public final class FailoverJson {
                 action.target(),
                 action.reason(),
                 action.candidates(),
- Optional.of(action.purpose()).filter(purpose -> purpose != FailoverAction.Purpose.FAILOVER));
+                Optional.of(action.purpose()).filter(purpose -> purpose != FailoverAction.Purpose.FAILOVER));
     }
 }

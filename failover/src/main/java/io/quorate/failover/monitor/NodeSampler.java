@@ -1,6 +1,5 @@
 package io.quorate.failover.monitor;
 
-import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.failover.detector.Health;
 import io.quorate.failover.detector.HealthReport;
 import io.quorate.failover.detector.LocalSample;
@@ -16,6 +15,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.wal.membership.Member;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
@@ -111,7 +111,8 @@ final class NodeSampler {
     private ReplicaVitals vitals(HostedShard replica) {
         ShardDescriptor shard = replica.descriptor();
         LogStatus status = replica.status();
-        Optional<String> problem = status.problem().filter(its -> !its.kind().serves()).map(ReplicaProblem::text);
+        Optional<String> problem =
+                status.problem().filter(its -> !its.kind().serves()).map(ReplicaProblem::text);
         return new ReplicaVitals(
                 shard.shard(),
                 shard.generation(),

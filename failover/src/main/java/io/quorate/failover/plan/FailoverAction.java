@@ -1,10 +1,10 @@
 package io.quorate.failover.plan;
 
-import io.quorate.wal.log.LegacyMessages;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.LegacyMessages;
 import java.util.List;
 import java.util.Optional;
 
@@ -60,7 +60,13 @@ public record FailoverAction(
     }
 
     /** Creates an action whose purpose is read from its reason, as release 0.3 did. */
-    public FailoverAction(Kind kind, PeerId peer, Optional<ShardConfiguration> shard, Optional<Peer> target, String reason, List<RankedNode> candidates) {
+    public FailoverAction(
+            Kind kind,
+            PeerId peer,
+            Optional<ShardConfiguration> shard,
+            Optional<Peer> target,
+            String reason,
+            List<RankedNode> candidates) {
         this(kind, peer, shard, target, reason, candidates, purposeIn(kind, reason));
     }
 

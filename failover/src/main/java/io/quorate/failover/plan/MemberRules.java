@@ -180,8 +180,14 @@ final class MemberRules {
         Peer target = newcomers.memberOn(ranking.get(0).node(), role);
         String announced =
                 group.multiMaster && kind == Kind.REPLACE ? reason + "; " + AbsentReplicas.OUTSTANDING_WRITES : reason;
-        FailoverAction action =
-                new FailoverAction(kind, leaving, Optional.of(group.seen), Optional.of(target), announced, ranking, FailoverAction.Purpose.FAILOVER);
+        FailoverAction action = new FailoverAction(
+                kind,
+                leaving,
+                Optional.of(group.seen),
+                Optional.of(target),
+                announced,
+                ranking,
+                FailoverAction.Purpose.FAILOVER);
         if (round.propose(action)) {
             newcomers.count(action);
         }

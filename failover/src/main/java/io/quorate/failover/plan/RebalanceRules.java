@@ -1,10 +1,10 @@
 package io.quorate.failover.plan;
 
-import io.quorate.failover.plan.FailoverAction.Purpose;
 import io.quorate.failover.detector.Health;
 import io.quorate.failover.detector.ShardAssessment;
 import io.quorate.failover.plan.ClusterInventory.ActiveShard;
 import io.quorate.failover.plan.ClusterInventory.RegisteredNode;
+import io.quorate.failover.plan.FailoverAction.Purpose;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -82,8 +82,8 @@ final class RebalanceRules {
                 Optional.of(new NewcomerChoice(round).memberOn(move.to(), Role.VOTER)),
                 (order.byOperator() ? REQUESTED : REASON + " is due") + ", and " + move.from() + " holds more than "
                         + move.to(),
- List.of(),
- order.byOperator() ? Purpose.REQUESTED_REBALANCE : Purpose.CONTINUAL_REBALANCE));
+                List.of(),
+                order.byOperator() ? Purpose.REQUESTED_REBALANCE : Purpose.CONTINUAL_REBALANCE));
     }
 
     /** Returns what computes the forecast, which may take long and needs nothing more of the planner. */

@@ -3,11 +3,11 @@ package io.quorate.failover.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.failover.plan.FailoverAction.Purpose;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.plan.ClusterInventory;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverAction.Kind;
+import io.quorate.failover.plan.FailoverAction.Purpose;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.statemachine.service.AdminException;

@@ -1,6 +1,5 @@
 package io.quorate.server.api;
 
-import io.quorate.statemachine.shard.health.LeaderChoice;
 import io.quorate.failover.ArbiterAdmin;
 import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.detector.Health;
@@ -18,6 +17,7 @@ import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
+import io.quorate.statemachine.cluster.status.LeaderChoice;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.net.NodeAddress;
@@ -69,7 +69,8 @@ final class ReplicationApi {
     static NodeId successor(TopologyView topology, ShardId id) {
         ShardView shard = topology.shard(id);
         return LeaderChoice.voluntary(shard.replicas().stream()
-                        .filter(member -> member.health() == Health.HEALTHY && !member.node().equals(shard.leader()))
+                        .filter(member -> member.health() == Health.HEALTHY
+                                && !member.node().equals(shard.leader()))
                         .map(member -> new LeaderChoice.Contender(
                                 new NodeId(member.node()),
                                 member.role(),

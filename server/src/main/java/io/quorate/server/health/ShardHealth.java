@@ -1,8 +1,8 @@
 package io.quorate.server.health;
 
-import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.LogStatus;
+import io.quorate.wal.log.ReplicaProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -3,7 +3,6 @@ package io.quorate.server.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -12,6 +11,7 @@ import io.quorate.topology.Role;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReplicaProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +86,18 @@ class ShardHealthTest {
     void readinessFollowsTheKindOfAProblemAndNotItsText() {
         for (ReplicaProblem.Kind kind : ReplicaProblem.Kind.values()) {
             for (String text : List.of("reworded", "warning: reworded")) {
-                LogStatus status = new LogStatus(N1, Optional.of(N1), 3, new Lsn(5), 5, 5, 0, BOTH, LogVersions.FIRST, Optional.of(text), Optional.of(kind));
+                LogStatus status = new LogStatus(
+                        N1,
+                        Optional.of(N1),
+                        3,
+                        new Lsn(5),
+                        5,
+                        5,
+                        0,
+                        BOTH,
+                        LogVersions.FIRST,
+                        Optional.of(text),
+                        Optional.of(kind));
                 assertThat(judge(status).ready())
                         .as("%s: %s", kind, text)
                         .isEqualTo(kind == ReplicaProblem.Kind.WARNING || kind == ReplicaProblem.Kind.DISPUTED);

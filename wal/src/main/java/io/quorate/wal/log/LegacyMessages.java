@@ -14,7 +14,8 @@ public final class LegacyMessages {
     /** Classifies a replica's problem, or the reason why it was set aside. */
     public static Kind kindOf(String problem) {
         if (problem.startsWith("warning: ")) {
-            return problem.contains("the replicas' states differ") || problem.contains("its log has forked from that of ")
+            return problem.contains("the replicas' states differ")
+                            || problem.contains("its log has forked from that of ")
                     ? Kind.DISPUTED
                     : Kind.WARNING;
         }

@@ -58,7 +58,18 @@ public record LogStatus(
             List<Peer> peers,
             LogVersions versions,
             Optional<String> health) {
-        this(self, leader, epoch, applied, appliedIndex, committedIndex, receivedBytes, peers, versions, health, health.map(LegacyMessages::kindOf));
+        this(
+                self,
+                leader,
+                epoch,
+                applied,
+                appliedIndex,
+                committedIndex,
+                receivedBytes,
+                peers,
+                versions,
+                health,
+                health.map(LegacyMessages::kindOf));
     }
 
     /** Returns what is wrong with the replica, with its kind. */

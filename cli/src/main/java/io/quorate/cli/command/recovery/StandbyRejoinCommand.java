@@ -151,6 +151,12 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
     /** The shard may have been promoted while the operator was asked, or while its entries were saved. */
     private void requireUnchanged(ReplicaStatus before) {
         ReplicaStatus now = ask(admin -> admin.leader(shard()));
+        if (now.catchingUp()) {
+            throw new CommandFailure(
+                    ExitCode.UNAVAILABLE,
+                    "the leader of shard " + shard() + " cannot apply its log: "
+                            + now.problem().orElse("") + "; nothing was changed");
+        }
         // A fenced shard still logs control entries, but only a new timeline can bring it a write.
         boolean stayedFenced = now.fork().isPresent()
                 && now.history().isPresent()

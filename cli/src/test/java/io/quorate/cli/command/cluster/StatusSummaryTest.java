@@ -389,7 +389,11 @@ class StatusSummaryTest {
                 .findings()
                 .get(0);
 
-        assertThat(new ObjectMapper().valueToTree(finding.toJson()).get("actions").toString().replace('"', '`'))
+        assertThat(new ObjectMapper()
+                        .valueToTree(finding.toJson())
+                        .get("actions")
+                        .toString()
+                        .replace('"', '`'))
                 .isEqualTo("[{`kind`:`command`,`command`:[`repair`],`givesUpData`:false},"
                         + "{`kind`:`inspect`,`givesUpData`:true}]");
     }

@@ -2,13 +2,11 @@ package io.quorate.statemachine.node;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import java.util.Comparator;
-import io.quorate.statemachine.cluster.metadata.FailoverRecord;
-import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.LeaderSpread;
 import io.quorate.statemachine.cluster.admin.RemainingVoters;
+import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.LeaderMove;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
@@ -16,6 +14,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
@@ -29,6 +28,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -111,8 +111,10 @@ final class MemberChanges {
         StatusRequest copy = new StatusRequest(Optional.of(ShardId.METADATA), Optional.of(MetadataCopy.Revision.NONE));
         return nodes.stream()
                 .filter(node -> node.replica(ShardId.METADATA).isPresent())
-                .max(Comparator.comparingLong(node -> node.replica(ShardId.METADATA).orElseThrow().appliedLsn()))
-                .flatMap(node -> calls.call(node.address(), StatusRequest.STATUS, copy).metadata())
+                .max(Comparator.comparingLong(
+                        node -> node.replica(ShardId.METADATA).orElseThrow().appliedLsn()))
+                .flatMap(node ->
+                        calls.call(node.address(), StatusRequest.STATUS, copy).metadata())
                 .flatMap(MetadataCopy::policy)
                 .map(FailoverRecord::inMaintenance)
                 .orElse(Set.of());

@@ -210,8 +210,8 @@ public final class ShardRestore {
     public Restored open(ShardRecord reserved) throws IOException {
         ShardDescriptor shard = reserved.descriptor();
         long deadline = calls.deadline() + NANOS_PER_BYTE * archivedBytes();
-        ReplicaStatus leader =
-                calls.eventually(deadline, "leader of shard " + shard.shard(), () -> calls.locateLeader(shard));
+        ReplicaStatus leader = calls.eventually(
+                deadline, "leader of shard " + shard.shard(), () -> ClusterCalls.ready(calls.locateLeader(shard)));
         if (leader.life().orElse(0) > 0 && !leader.isStandby()) {
             throw new AdminException(
                     COMPLETE,

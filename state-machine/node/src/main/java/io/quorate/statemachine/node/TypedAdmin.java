@@ -229,9 +229,10 @@ public final class TypedAdmin {
     }
 
     /** A shard's leader as seen by itself, with its members: the status of the shard on the leader's node.
-     * For a gossip shard, which has no leader, it is the status of any member, and {@code leads} is false. */
+     * For a gossip shard, which has no leader, it is the status of any member, and {@code leads} is false.
+     * A new leader is awaited until it has applied the entries of earlier ones. */
     public ReplicaStatus leader(ShardId shard) {
-        return calls.awaitLeaderOrMaster(shard, calls.deadline());
+        return calls.awaitReadyLeader(shard, calls.deadline());
     }
 
     /**

@@ -171,7 +171,8 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     private RaftServer build(Parameters parameters) throws IOException {
         RatisGlobals.initialize();
-        RaftProperties properties = config.raft().fittedTo(Runtime.getRuntime().maxMemory()).toProperties(directory.root());
+        RaftProperties properties =
+                config.raft().fittedTo(Runtime.getRuntime().maxMemory()).toProperties(directory.root());
         InetSocketAddress address = GrpcWiring.listenAddress(config.address());
         GrpcConfigKeys.Server.setHost(properties, address.getHostString());
         GrpcConfigKeys.Server.setPort(properties, address.getPort());

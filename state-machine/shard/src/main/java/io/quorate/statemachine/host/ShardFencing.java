@@ -5,6 +5,7 @@ import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.Slot;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -15,6 +16,11 @@ public interface ShardFencing {
 
     /** A linearizable read barrier that also passes on a standby and on a fenced primary. */
     CompletableFuture<Void> catchUp(Duration timeout);
+
+    /** Returns the epoch in which this replica leads, once it has applied the entries of all earlier leaders. */
+    default OptionalLong readyEpoch() {
+        return OptionalLong.empty();
+    }
 
     /** Lets this replica serve under that guard until {@link System#nanoTime} reaches the given time. */
     void extendLease(ShardGuard guard, long untilNanos);

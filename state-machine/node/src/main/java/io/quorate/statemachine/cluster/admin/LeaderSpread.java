@@ -1,10 +1,9 @@
 package io.quorate.statemachine.cluster.admin;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import io.quorate.statemachine.shard.health.LeaderChoice;
-import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.LeaderChoice;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaFitness;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
@@ -14,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Which shards' leadership must move so that no node leads much more than others that could do it. Pure. */
 public final class LeaderSpread {
@@ -47,10 +48,11 @@ public final class LeaderSpread {
                 .toList();
     }
 
-    private static List<NodeId> successors(ReplicaStatus leader, List<ReplicaStatus> replicas, Set<NodeId> inMaintenance) {
+    private static List<NodeId> successors(
+            ReplicaStatus leader, List<ReplicaStatus> replicas, Set<NodeId> inMaintenance) {
         return LeaderChoice.voluntary(leader.peers().stream().flatMap(peer -> replicas.stream()
                 .filter(replica -> replica.self().equals(peer.id()))
-                .map(ReplicaStatus::fitness)
+                .map(ReplicaFitness::of)
                 .map(fitness -> new LeaderChoice.Contender(
                         peer.id().node(),
                         peer.role(),

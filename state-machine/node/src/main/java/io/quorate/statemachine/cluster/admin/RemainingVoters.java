@@ -1,8 +1,8 @@
 package io.quorate.statemachine.cluster.admin;
 
-import io.quorate.statemachine.shard.health.LeaderChoice;
-import io.quorate.statemachine.shard.health.ReplicaFitness;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.LeaderChoice;
+import io.quorate.statemachine.cluster.status.ReplicaFitness;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
@@ -61,12 +61,16 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
         return new RemainingVoters(
                 shard,
                 staying.stream()
-                        .map(peer -> new Voter(peer, calls.replicaOn(shard, peer).map(replica -> replica.fitnessAt(committed))))
+                        .map(peer -> new Voter(
+                                peer,
+                                calls.replicaOn(shard, peer).map(replica -> ReplicaFitness.of(replica, committed))))
                         .toList());
     }
 
     private List<Voter> well() {
-        return voters.stream().filter(voter -> voter.fitness().filter(ReplicaFitness::counts).isPresent()).toList();
+        return voters.stream()
+                .filter(voter -> voter.fitness().filter(ReplicaFitness::counts).isPresent())
+                .toList();
     }
 
     private int needed() {
@@ -77,7 +81,9 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
     public boolean areSettling() {
         return !areQuorum()
                 && voters.stream()
-                                .filter(voter -> voter.fitness().filter(ReplicaFitness::logs).isPresent())
+                                .filter(voter -> voter.fitness()
+                                        .filter(ReplicaFitness::logs)
+                                        .isPresent())
                                 .count()
                         >= needed();
     }
@@ -140,7 +146,9 @@ public record RemainingVoters(ShardId shard, List<Voter> voters) {
     /** Of those that are well and hold data, the one that has applied most. */
     public Peer heir() {
         return LeaderChoice.forced(voters.stream().map(Voter::asContender)).stream()
-                .flatMap(node -> voters.stream().map(Voter::peer).filter(peer -> peer.id().node().equals(node)))
+                .flatMap(node -> voters.stream()
+                        .map(Voter::peer)
+                        .filter(peer -> peer.id().node().equals(node)))
                 .findFirst()
                 .orElseThrow(() -> new AdminException(
                         "BEHIND", "no voter that stays can lead shard " + shard + " now: " + troubles()));

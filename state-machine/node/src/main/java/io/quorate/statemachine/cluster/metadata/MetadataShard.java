@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.metadata;
 
-import io.quorate.wal.log.ReplicaProblem;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,6 +23,7 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
@@ -115,7 +115,9 @@ public final class MetadataShard {
     /** @throws AdminException {@code DISK_FULL} if this node is among the members of a new shard, and below its disk reserve */
     public void checkRoomFor(List<Peer> members) {
         LogStatus status = shard.status();
-        Optional<String> full = status.problem().filter(problem -> problem.kind() == ReplicaProblem.Kind.DISK_FULL).map(ReplicaProblem::text);
+        Optional<String> full = status.problem()
+                .filter(problem -> problem.kind() == ReplicaProblem.Kind.DISK_FULL)
+                .map(ReplicaProblem::text);
         if (full.isPresent() && members.stream().map(Peer::id).anyMatch(status.self()::equals)) {
             throw new AdminException("DISK_FULL", full.get());
         }

@@ -2,7 +2,6 @@ package io.quorate.statemachine.cluster.rpc;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import io.quorate.wal.log.ReplicaProblem;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
@@ -17,6 +16,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaFitness;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.concurrent.DaemonThreads;
@@ -28,6 +28,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.wal.log.VersionRange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -304,9 +305,25 @@ public final class ClusterCalls implements AutoCloseable {
         return found;
     }
 
-    /** As {@link #awaitLeader}, but any member of a gossip shard will do. */
+    /** Waits for a leader, even one that is still applying its log, or for any member of a gossip shard. */
     public ReplicaStatus awaitLeaderOrMaster(ShardId shard, long deadline) {
         return eventually(deadline, "leader of shard " + shard, () -> findLeaderOrMaster(shard, List.of()));
+    }
+
+    /** As {@link #awaitLeaderOrMaster}, but waits until the leader is {@link #ready}. */
+    public ReplicaStatus awaitReadyLeader(ShardId shard, long deadline) {
+        return eventually(deadline, "leader of shard " + shard, () -> ready(findLeaderOrMaster(shard, List.of())));
+    }
+
+    /** @throws AdminException {@code NO_LEADER} while what the leader reports of its state may be outdated, unless it has halted */
+    public static ReplicaStatus ready(ReplicaStatus leader) {
+        if (leader.catchingUp() && ReplicaFitness.of(leader).logs()) {
+            throw new AdminException(
+                    "NO_LEADER",
+                    "node " + leader.node() + " was elected to lead shard " + leader.shard()
+                            + ", but is still applying its log");
+        }
+        return leader;
     }
 
     private ReplicaStatus findLeaderOrMaster(ShardId shard, Collection<String> more) {
@@ -356,7 +373,9 @@ public final class ClusterCalls implements AutoCloseable {
         NodeWalk walk = walk(shard);
         walk.find(starts(), (address, status) -> Optional.empty());
         walk.find(registered(walk), (address, status) -> Optional.empty());
-        return NodeProblems.of(walk.statuses().values(), shard).stream().map(ReplicaProblem::text).toList();
+        return NodeProblems.of(walk.statuses().values(), shard).stream()
+                .map(ReplicaProblem::text)
+                .toList();
     }
 
     /** Refuses where it is certain, or all that can be said, that the seeds are parts of no cluster. */
@@ -449,9 +468,9 @@ public final class ClusterCalls implements AutoCloseable {
                 shard.shard(), shard.peers().stream().map(Peer::address).toList());
     }
 
-    /** Repeats {@link #locateLeader} on the reachable nodes until it finds a leader. */
+    /** Repeats {@link #locateLeader} on the reachable nodes until it finds a leader that is {@link #ready}. */
     public ReplicaStatus awaitLeader(ShardId shard, long deadline) {
-        return eventually(deadline, "leader of shard " + shard, () -> locateLeader(shard, List.of()));
+        return eventually(deadline, "leader of shard " + shard, () -> ready(locateLeader(shard, List.of())));
     }
 
     public void register(Peer peer, VersionRange levels, long deadline) {

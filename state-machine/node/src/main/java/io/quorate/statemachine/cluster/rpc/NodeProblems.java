@@ -1,11 +1,11 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.ReplicaProblem;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,8 +56,8 @@ public final class NodeProblems {
     }
 
     private static Optional<ReplicaProblem> problemOf(NodeStatus status, ShardId shard) {
-        return status.replica(shard)
-                .flatMap(ReplicaStatus::classifiedProblem)
-                .or(() -> Optional.ofNullable(status.unopened().get(shard.value())).map(ReplicaProblem::failed));
+        return status.replica(shard).flatMap(ReplicaStatus::classifiedProblem).or(() -> Optional.ofNullable(
+                        status.unopened().get(shard.value()))
+                .map(ReplicaProblem::failed));
     }
 }

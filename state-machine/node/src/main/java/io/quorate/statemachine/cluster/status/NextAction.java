@@ -8,14 +8,15 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A next step on a finding, in a form that a program can follow.
+ * A next step on a finding, in a form that a program can follow. API: stable.
  *
  * @param node the node to start; empty for other kinds
  * @param command the arguments after {@code quorate}, for the same cluster. {@code {file}} stands for a new file, and another word in
  *     braces for a value that only the operator knows. Empty for other kinds
  * @param givesUpData whether the step may give up acknowledged writes, so that an operator must decide on it
  */
-public record NextAction(Kind kind, @IfSet String node, @IfSet List<String> command, boolean givesUpData) {
+public record NextAction(
+        Kind kind, @IfSet String node, @IfSet List<String> command, boolean givesUpData) {
     public static final NextAction WAIT = new NextAction(Kind.WAIT, "", List.of(), false);
     public static final NextAction INSPECT = new NextAction(Kind.INSPECT, "", List.of(), false);
 

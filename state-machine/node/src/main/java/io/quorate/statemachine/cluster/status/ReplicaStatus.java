@@ -1,9 +1,5 @@
 package io.quorate.statemachine.cluster.status;
 
-import java.util.stream.Stream;
-import io.quorate.statemachine.shard.health.ReplicaFitness;
-import io.quorate.wal.log.LegacyMessages;
-import io.quorate.wal.log.ReplicaProblem;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
@@ -19,10 +15,13 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReplicaProblem;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a node reports about its replica of a shard.
@@ -35,6 +34,8 @@ import java.util.Optional;
  * @param slots only in the brief form, where a leader also counts the stripe parts
  * @param address where it was found as the leader; otherwise empty
  * @param problemKind names the kind of {@code problem}; empty without one, and from a node of release 0.3 or earlier
+ * @param catchingUp whether it leads, but has yet to apply entries of earlier leaders. What it reports of its state, such as
+ *     {@code standby} and {@code appliedLsn}, may then be outdated
  */
 public record ReplicaStatus(
         ShardId shard,
@@ -67,7 +68,8 @@ public record ReplicaStatus(
         @IfSet long stripeParts,
         @IfSet long missingStripeParts,
         @IfSet String address,
-        @IfSet String problemKind) {
+        @IfSet String problemKind,
+        @IfSet boolean catchingUp) {
     public ReplicaStatus {
         consensus = consensus.isEmpty() ? Consensus.RAFT.engine() : consensus;
         peers = List.copyOf(peers);
@@ -76,8 +78,70 @@ public record ReplicaStatus(
 
     /** Creates the report of a node that does not name the kind of its problem. */
     @SuppressWarnings("checkstyle:ParameterNumber") // Release 0.3 has this constructor.
-    public ReplicaStatus(ShardId shard, String application, Generation generation, String consensus, Optional<ShardDescriptor> descriptor, PeerId self, Optional<PeerId> leader, boolean leads, long epoch, long appliedLsn, long appliedIndex, long committedIndex, long receivedBytes, Optional<LogVersions> versions, Optional<String> problem, List<Peer> peers, boolean comparesMembers, Optional<String> stripes, boolean guarded, Optional<Boolean> fenced, Optional<Boolean> standby, Optional<Boolean> copying, Optional<Integer> life, Optional<Bytes> history, Optional<Lsn> fork, boolean superseded, List<AdminReplies.SlotInfo> slots, long stripeParts, long missingStripeParts, String address) {
-        this(shard, application, generation, consensus, descriptor, self, leader, leads, epoch, appliedLsn, appliedIndex, committedIndex, receivedBytes, versions, problem, peers, comparesMembers, stripes, guarded, fenced, standby, copying, life, history, fork, superseded, slots, stripeParts, missingStripeParts, address, "");
+    public ReplicaStatus(
+            ShardId shard,
+            String application,
+            Generation generation,
+            String consensus,
+            Optional<ShardDescriptor> descriptor,
+            PeerId self,
+            Optional<PeerId> leader,
+            boolean leads,
+            long epoch,
+            long appliedLsn,
+            long appliedIndex,
+            long committedIndex,
+            long receivedBytes,
+            Optional<LogVersions> versions,
+            Optional<String> problem,
+            List<Peer> peers,
+            boolean comparesMembers,
+            Optional<String> stripes,
+            boolean guarded,
+            Optional<Boolean> fenced,
+            Optional<Boolean> standby,
+            Optional<Boolean> copying,
+            Optional<Integer> life,
+            Optional<Bytes> history,
+            Optional<Lsn> fork,
+            boolean superseded,
+            List<AdminReplies.SlotInfo> slots,
+            long stripeParts,
+            long missingStripeParts,
+            String address) {
+        this(
+                shard,
+                application,
+                generation,
+                consensus,
+                descriptor,
+                self,
+                leader,
+                leads,
+                epoch,
+                appliedLsn,
+                appliedIndex,
+                committedIndex,
+                receivedBytes,
+                versions,
+                problem,
+                peers,
+                comparesMembers,
+                stripes,
+                guarded,
+                fenced,
+                standby,
+                copying,
+                life,
+                history,
+                fork,
+                superseded,
+                slots,
+                stripeParts,
+                missingStripeParts,
+                address,
+                "",
+                false);
     }
 
     /** Returns its problem with the kind. A kind that only a later release knows counts as a failure. */
@@ -90,16 +154,6 @@ public record ReplicaStatus(
                                 .findFirst()
                                 .orElse(ReplicaProblem.Kind.FAILED),
                 text));
-    }
-
-    /** Returns what it can do for its shard, given the highest index that is known to be committed. */
-    public ReplicaFitness fitnessAt(long committed) {
-        return new ReplicaFitness(classifiedProblem(), leader.isPresent() || isMultiMaster(), committed - appliedIndex);
-    }
-
-    /** Returns what it can do for its shard, as far as it knows itself. */
-    public ReplicaFitness fitness() {
-        return fitnessAt(committedIndex);
     }
 
     /** Returns a copy with the address at which it was found. */

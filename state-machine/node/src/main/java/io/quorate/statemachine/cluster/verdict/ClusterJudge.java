@@ -1,10 +1,9 @@
 package io.quorate.statemachine.cluster.verdict;
 
-import io.quorate.wal.log.LegacyMessages;
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -16,6 +15,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.LegacyMessages;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -374,7 +374,7 @@ final class ClusterJudge {
         } else {
             ReplicaStatus replica = member.replica().get();
             Code code = replica.classifiedProblem()
- .map(problem -> problem.kind().isDifference() ? Code.REPLICA_DIVERGED : Code.REPLICA_PROBLEM)
+                    .map(problem -> problem.kind().isDifference() ? Code.REPLICA_DIVERGED : Code.REPLICA_PROBLEM)
                     .orElse(ShardCondition.isBehind(replica) ? Code.REPLICA_BEHIND : Code.REPLICA_PROBLEM);
             addOfReplica(code, node, shard, ShardCondition.complaint(replica).orElseThrow());
         }

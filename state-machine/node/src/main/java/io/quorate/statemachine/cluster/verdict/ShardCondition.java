@@ -2,6 +2,7 @@ package io.quorate.statemachine.cluster.verdict;
 
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
+import io.quorate.statemachine.cluster.status.ReplicaFitness;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.topology.Peer;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ public record ShardCondition(
 
         /** Returns whether it takes part in commits. */
         boolean works() {
-            return replica.isPresent() && replica.get().fitness().serves();
+            return replica.isPresent() && ReplicaFitness.of(replica.get()).serves();
         }
 
         boolean isWell() {
@@ -44,7 +45,7 @@ public record ShardCondition(
         if (replica.problem().isPresent()) {
             return replica.problem();
         }
-        if (!replica.fitness().connected()) {
+        if (!ReplicaFitness.of(replica).connected()) {
             return Optional.of("no leader is known");
         }
         return isBehind(replica)
@@ -53,7 +54,7 @@ public record ShardCondition(
     }
 
     public static boolean isBehind(ReplicaStatus replica) {
-        return replica.fitness().isBehind();
+        return ReplicaFitness.of(replica).isBehind();
     }
 
     public ShardRecord.State lifecycle() {

@@ -1,8 +1,5 @@
 package io.quorate.statemachine.node.ops;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.cluster.status.ReportedFinding;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.authority.Ruling;
@@ -15,7 +12,9 @@ import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.ReportedFinding;
 import io.quorate.statemachine.cluster.status.StatusRequest;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.service.AdminException;
@@ -34,9 +33,11 @@ import io.quorate.wal.ship.ShardGuard;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -145,6 +146,9 @@ final class StatusOperation {
 
     private static ReplicaStatus replica(ShardHost host, HostedShard shard, boolean full) {
         ShardDescriptor descriptor = shard.descriptor();
+        // This is read first, so that everything below is at least as new.
+        OptionalLong ready =
+                shard.ordering() == Ordering.TOTAL ? shard.shipping().fencing().readyEpoch() : OptionalLong.empty();
         LogStatus status = shard.status();
         Optional<Standing> standing = shard.ordering() == Ordering.TOTAL
                 ? Optional.of(shard.shipping().standing())
@@ -194,7 +198,8 @@ final class StatusOperation {
                 parts,
                 parts > 0 ? StripeKeeper.missingParts(shard) : 0,
                 "",
-                status.problemKind().map(Enum::name).orElse(""));
+                status.problemKind().map(Enum::name).orElse(""),
+                status.leads() && !ready.equals(OptionalLong.of(status.epoch())));
     }
 
     private Optional<MetadataCopy> metadataAfter(MetadataCopy.Revision known) {

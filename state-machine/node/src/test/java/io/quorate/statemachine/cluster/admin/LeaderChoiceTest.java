@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaFitness;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -36,14 +37,18 @@ class LeaderChoiceTest {
     private static NodeStatus node(int node, long lag, Kind... problem) {
         String self = peer(node).id().toString();
         ObjectNode status = JsonNodeFactory.instance.objectNode();
-        status.put("node", "n" + node).put("peer", self).put("address", peer(node).address());
+        status.put("node", "n" + node)
+                .put("peer", self)
+                .put("address", peer(node).address());
         ObjectNode replica = status.putArray("shards").addObject();
         replica.put("shard", SHARD.value()).put("generation", 1).put("self", self);
         replica.put("leader", peer(1).id().toString()).put("leads", node == 1);
         replica.put("committedIndex", COMMITTED).put("appliedIndex", COMMITTED - lag);
         replica.set(
                 "peers",
-                AdminJson.write(IntStream.rangeClosed(1, 7).mapToObj(LeaderChoiceTest::peer).toList()));
+                AdminJson.write(IntStream.rangeClosed(1, 7)
+                        .mapToObj(LeaderChoiceTest::peer)
+                        .toList()));
         Stream.of(problem).forEach(kind -> replica.put("problem", "any text").put("problemKind", kind.name()));
         return AdminJson.read(status, NodeStatus.class);
     }
@@ -54,7 +59,7 @@ class LeaderChoiceTest {
                 Stream.of(nodes)
                         .map(node -> new RemainingVoters.Voter(
                                 peer(Integer.parseInt(node.node().value().substring(1))),
-                                Optional.of(node.shards().get(0).fitnessAt(COMMITTED))))
+                                Optional.of(ReplicaFitness.of(node.shards().get(0), COMMITTED))))
                         .toList());
     }
 
@@ -71,23 +76,28 @@ class LeaderChoiceTest {
 
         assertThat(LeaderSpread.led(nodes, Set.of(new NodeId("n2"))))
                 .singleElement()
-                .satisfies(led -> assertThat(led.voters()).extracting(NodeId::value).containsExactly("n1", "n6"));
+                .satisfies(led ->
+                        assertThat(led.voters()).extracting(NodeId::value).containsExactly("n1", "n6"));
     }
 
     @Test
     void aLeavingLeaderPrefersRoomOnTheDiskAndThenTheSmallestLag() {
-        assertThat(staying(node(2, 9), node(3, 0, Kind.DISK_FULL), node(4, 3), node(7, 0)).heir())
+        assertThat(staying(node(2, 9), node(3, 0, Kind.DISK_FULL), node(4, 3), node(7, 0))
+                        .heir())
                 .isEqualTo(peer(4));
-        assertThat(staying(node(2, 1001), node(3, 0, Kind.DISK_FULL), node(4, 0, Kind.FAILED)).heir())
+        assertThat(staying(node(2, 1001), node(3, 0, Kind.DISK_FULL), node(4, 0, Kind.FAILED))
+                        .heir())
                 .isEqualTo(peer(3));
-        assertThatThrownBy(() -> staying(node(2, 1001), node(4, 0, Kind.DIVERGED), node(7, 0)).heir())
+        assertThatThrownBy(() -> staying(node(2, 1001), node(4, 0, Kind.DIVERGED), node(7, 0))
+                        .heir())
                 .hasMessageContaining("n2 is 1001 entries behind, n4 has a problem (any text)");
     }
 
     @Test
     void votersThatLagAreSettlingButFailedOnesAreNot() {
         assertThat(staying(node(2, 0), node(3, 1001)).areSettling()).isTrue();
-        assertThat(staying(node(2, 0), node(3, 1001, Kind.FAILED)).areSettling()).isFalse();
+        assertThat(staying(node(2, 0), node(3, 1001, Kind.FAILED)).areSettling())
+                .isFalse();
         assertThat(staying(node(2, 0), node(3, 0, Kind.DISK_FULL)).areQuorum()).isTrue();
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.replica.LogRun;
 import io.quorate.statemachine.shard.apply.ChainListener;
@@ -8,6 +7,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.LogProgress;
+import io.quorate.wal.log.ReplicaProblem;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -246,12 +246,16 @@ final class ComparedLog implements ChainListener {
         if (beforeRestart.filter(chain::contradicts).isPresent()) {
             stop("what it had applied before its restart");
         } else if (opponents.isEmpty()) {
-            replica.warnOfLog(floorWarning().or(() -> lossWarning(chain.through())).map(ReplicaProblem::warning));
+            replica.warnOfLog(
+                    floorWarning().or(() -> lossWarning(chain.through())).map(ReplicaProblem::warning));
         } else if (Verdicts.losesFork(
                 group.peers(), opponents, allies(opponents), opponents.stream().anyMatch(this::leads))) {
             stop("that of " + Verdicts.names(opponents));
         } else {
-            replica.warnOfLog(Optional.of(new ReplicaProblem(ReplicaProblem.Kind.DISPUTED, ReplicaComparisons.FORKED + Verdicts.names(opponents) + "; start all voters, so that the smaller side is set aside")));
+            replica.warnOfLog(Optional.of(new ReplicaProblem(
+                    ReplicaProblem.Kind.DISPUTED,
+                    ReplicaComparisons.FORKED + Verdicts.names(opponents)
+                            + "; start all voters, so that the smaller side is set aside")));
         }
     }
 

@@ -1,12 +1,12 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.ReplicaProblem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -128,7 +128,8 @@ final class ComparedReplica {
     }
 
     private synchronized void showWarning() {
-        health.notice(disputed ? Optional.of(new ReplicaProblem(ReplicaProblem.Kind.DISPUTED, disputeText())) : logWarning);
+        health.notice(
+                disputed ? Optional.of(new ReplicaProblem(ReplicaProblem.Kind.DISPUTED, disputeText())) : logWarning);
     }
 
     private String disputeText() {

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.wal.log.LegacyMessages;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
@@ -17,6 +16,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.LogStatus;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.wal.log.LegacyMessages;
-import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LegacyMessages;
+import io.quorate.wal.log.ReplicaProblem;
 import java.util.Optional;
 
 /**

@@ -1,15 +1,14 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.wal.log.LegacyMessages;
-import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.statemachine.shard.apply.StateReader;
-import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.ReplicaProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;

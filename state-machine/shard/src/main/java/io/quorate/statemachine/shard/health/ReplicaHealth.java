@@ -1,12 +1,12 @@
 package io.quorate.statemachine.shard.health;
 
-import io.quorate.wal.log.LegacyMessages;
-import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.replica.EntryHeldException;
 import io.quorate.statemachine.replica.SkippedEntryAppliedException;
 import io.quorate.topology.Consensus;
+import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReplicaProblem;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -29,8 +29,6 @@ public final class TransferBackoff {
         this.follower = follower;
     }
 
-    
-
     /** Returns whether a transfer may start now. */
     public synchronized boolean isDue(long nowNanos) {
         return !paused || nowNanos - resumeNanos >= 0;

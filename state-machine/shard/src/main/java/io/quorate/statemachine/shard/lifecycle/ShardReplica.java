@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.wal.log.ReplicaProblem;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.host.HostedShard;
@@ -54,6 +53,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
@@ -66,6 +66,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,7 +132,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
                 slots,
                 primary,
                 system,
-                new ReplicaFencing(metrics, appends, system, reads, primary));
+                new ReplicaFencing(metrics, appends, system, reads, primary, this::readyEpoch));
         this.standstill = new StandstillWatch(context, this::parked, this::healed);
         this.agreement = new VersionAgreement(context);
         this.gate = shared.gates().apply(this);
@@ -139,18 +140,24 @@ final class ShardReplica implements HostedShard, GroupEvents {
         metrics.gauge("timers", () -> state.timers().pending());
     }
 
+    private OptionalLong readyEpoch() {
+        long epoch = state.feed().appliedEpoch();
+        return group.status() == ConsensusGroup.Status.LEADER && group.epoch() == epoch
+                ? OptionalLong.of(epoch)
+                : OptionalLong.empty();
+    }
+
     /** Returns a token while this replica is a primary's leader that may take writes. */
     private Optional<FencingToken> leadership() {
-        long epoch = state.feed().appliedEpoch();
+        OptionalLong epoch = readyEpoch();
         Standing standing = state.facts().standing();
-        boolean leads = group.status() == ConsensusGroup.Status.LEADER && group.epoch() == epoch;
         boolean isPrimary =
                 !standing.standby() && !state.isWitness() && !appends.lease().isFenced();
-        return leads
+        return epoch.isPresent()
                         && isPrimary
                         && health.problem().isEmpty()
                         && gate.refusal().isEmpty()
-                ? Optional.of(standing.history().tokenOf(epoch))
+                ? Optional.of(standing.history().tokenOf(epoch.getAsLong()))
                 : Optional.empty();
     }
 
@@ -434,7 +441,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     @Override
     public LogStatus status() {
         List<Peer> peers = shared.addresses().locate(group.peers());
-        Optional<ReplicaProblem> problem = problem(peers);
+        Optional<ReplicaProblem> problem = WorstProblem.of(context, committed, timers, peers);
         return new LogStatus(
                 shared.self(),
                 group.leader().map(Peer::id),
@@ -447,29 +454,6 @@ final class ShardReplica implements HostedShard, GroupEvents {
                 state.facts().versions(),
                 problem.map(ReplicaProblem::text),
                 problem.map(ReplicaProblem::kind));
-    }
-
-    private Optional<ReplicaProblem> problem(List<Peer> peers) {
-        return health.failure()
-                .or(() -> committed.problem().or(group::problem).or(() -> miscast(peers)).map(ReplicaProblem::failed))
-                .or(() -> context.isClosed()
-                        ? Optional.of(new ReplicaProblem(ReplicaProblem.Kind.CLOSED, context.closed()))
-                        : Optional.empty())
-                .or(() -> shared.disk().isFull()
-                        ? Optional.of(ReplicaProblem.diskFull(shared.disk().message()))
-                        : Optional.empty())
-                .or(() -> state.facts().standing().problem().map(ReplicaProblem::failed))
-                .or(() -> group.followerProblem().map(ReplicaProblem::warning))
-                .or(health::noticed)
-                .or(() -> timers.problem().map(ReplicaProblem::warning));
-    }
-
-    private Optional<String> miscast(List<Peer> peers) {
-        return peers.stream()
-                .filter(peer -> peer.id().equals(shared.self()) && peer.role().holdsData() == state.isWitness())
-                .findFirst()
-                .map(peer -> "is a " + peer.role()
-                        + " for the others, and was not opened as one; remove it and add it again");
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.multimaster;
 
-import io.quorate.wal.log.ReplicaProblem;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.AppendListener;
@@ -35,6 +34,7 @@ import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.ship.LogHistory;

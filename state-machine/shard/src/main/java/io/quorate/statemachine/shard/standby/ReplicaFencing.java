@@ -16,8 +16,10 @@ import io.quorate.wal.slot.Slot;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** {@link ShardFencing} of one replica. */
 public final class ReplicaFencing implements ShardFencing {
@@ -25,15 +27,22 @@ public final class ReplicaFencing implements ShardFencing {
     private final SystemAppends system;
     private final ShardReads reads;
     private final PrimaryWatch primary;
+    private final Supplier<OptionalLong> readyEpoch;
     private volatile int problems;
     private volatile Map<ShardGuard, Predicate<Slot>> covered = Map.of();
 
     public ReplicaFencing(
-            ShardMetrics metrics, ShardAppends appends, SystemAppends system, ShardReads reads, PrimaryWatch primary) {
+            ShardMetrics metrics,
+            ShardAppends appends,
+            SystemAppends system,
+            ShardReads reads,
+            PrimaryWatch primary,
+            Supplier<OptionalLong> readyEpoch) {
         this.appends = appends;
         this.system = system;
         this.reads = reads;
         this.primary = primary;
+        this.readyEpoch = readyEpoch;
         metrics.gauge("arbiter.fenced", () -> isFenced() ? 1 : 0);
         metrics.gauge("arbiter.problems", () -> problems);
     }
@@ -48,6 +57,11 @@ public final class ReplicaFencing implements ShardFencing {
     @Override
     public CompletableFuture<Void> catchUp(Duration timeout) {
         return reads.catchUp(System.nanoTime() + timeout.toNanos());
+    }
+
+    @Override
+    public OptionalLong readyEpoch() {
+        return readyEpoch.get();
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.shard.health;
+package io.quorate.statemachine.cluster.status;
 
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;

@@ -1,4 +1,4 @@
-package io.quorate.statemachine.shard.health;
+package io.quorate.statemachine.cluster.status;
 
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.ReplicaProblem;
@@ -11,6 +11,19 @@ import java.util.Optional;
  * @param lagEntries how many committed entries it has not applied
  */
 public record ReplicaFitness(Optional<ReplicaProblem> problem, boolean connected, long lagEntries) {
+    /** Judges a replica by the commits that it knows of. */
+    public static ReplicaFitness of(ReplicaStatus replica) {
+        return of(replica, replica.committedIndex());
+    }
+
+    /** Judges a replica by the highest index that anyone knows to be committed. */
+    public static ReplicaFitness of(ReplicaStatus replica, long committedIndex) {
+        return new ReplicaFitness(
+                replica.classifiedProblem(),
+                replica.leader().isPresent() || replica.isMultiMaster(),
+                committedIndex - replica.appliedIndex());
+    }
+
     /** Returns whether no problem keeps it from serving. */
     public boolean serves() {
         return problem.map(its -> its.kind().serves()).orElse(true);
