@@ -37,8 +37,11 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** From this feature level on a shard may have timers, fenced appends, idempotency keys, and an application that keeps its own state. */
     public static final int EMBEDDING = 9;
 
+    /** From this feature level on a shard may own only some keys, and a new timeline uses no earlier revision or epoch again. */
+    public static final int OWNERSHIP = 10;
+
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */
-    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, EMBEDDING);
+    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, OWNERSHIP);
 
     public VersionSupport {
         Objects.requireNonNull(featureLevels, "featureLevels");
