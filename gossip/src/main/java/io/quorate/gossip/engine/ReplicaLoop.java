@@ -77,8 +77,13 @@ final class ReplicaLoop {
         VersionVector checkpoint = keys.applied();
         replicaLog.replay(checkpoint, keys::apply);
         keys.flush();
-        this.core =
-                new GossipReplica(self, file.replicas(), replicaLog.state(), checkpoint, ReplicationSettings.DEFAULT);
+        this.core = new GossipReplica(
+                self,
+                file.replicas(),
+                replicaLog.state(),
+                checkpoint,
+                ReplicationSettings.DEFAULT,
+                parts.shard().generation());
         core.checkpointed(checkpoint);
         this.clock = new ClockGuard(keys.state());
         this.space = new SpaceLimits(parts.store(), core, replicaLog, checkpoint);

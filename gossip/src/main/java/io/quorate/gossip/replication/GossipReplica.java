@@ -1,5 +1,6 @@
 package io.quorate.gossip.replication;
 
+import io.quorate.topology.Generation;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
@@ -59,7 +60,8 @@ public final class GossipReplica {
             ReplicaSet configured,
             LogState stored,
             VersionVector checkpoint,
-            ReplicationSettings settings) {
+            ReplicationSettings settings,
+            Generation generation) {
         this.self = self;
         this.settings = settings;
         this.log = new CausalLog(stored.durable().join(checkpoint), settings.maxPendingBytes());
@@ -79,7 +81,7 @@ public final class GossipReplica {
             throw new IllegalArgumentException(
                     "replica " + self + " is newer than its set, version " + newest.version());
         }
-        this.writer = new OwnOrigin(self, newest.version());
+        this.writer = new OwnOrigin(OwnOrigin.lasting(self, generation), newest.version());
         adoptNewest();
         if (stored.marker().filter(marker()::equals).isEmpty()) {
             log.mark(marker());

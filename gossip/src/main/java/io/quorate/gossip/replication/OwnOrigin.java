@@ -1,5 +1,6 @@
 package io.quorate.gossip.replication;
 
+import io.quorate.topology.Generation;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import java.util.Collection;
@@ -13,6 +14,9 @@ final class OwnOrigin {
     /** Above every version of a replica set. */
     private static final long TEMPORARY = 1L << 47;
 
+    /** Leaves room for every version of a replica set. */
+    private static final int GENERATION_SHIFT = 40;
+
     private final Origin self;
     private final long versionAtStart;
     private Optional<Origin> chosen = Optional.empty();
@@ -21,6 +25,17 @@ final class OwnOrigin {
     OwnOrigin(Origin self, long versionAtStart) {
         this.self = self;
         this.versionAtStart = versionAtStart;
+    }
+
+    /**
+     * Returns the origin that a replica continues across restarts. A restored shard has the same members as the shard that was backed up,
+     * and must not use the sequence numbers of that shard's later writes, which tokens and contexts may name.
+     */
+    static Origin lasting(Origin member, Generation generation) {
+        long predecessors = generation.created().value() - 1;
+        return predecessors == 0
+                ? member
+                : new Origin(member.peer(), 2 * TEMPORARY + (predecessors << GENERATION_SHIFT) + member.joined());
     }
 
     Origin get() {

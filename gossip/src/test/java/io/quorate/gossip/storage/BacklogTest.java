@@ -48,7 +48,12 @@ class BacklogTest {
             this.self = self;
             this.log = ReplicaLog.open(Directory.onDisk(directory), IDENTITY, self, ReplicaLog.LIMITS);
             this.core = new GossipReplica(
-                    self, new ReplicaSet(0, List.of(A, B)), log.state(), applied, ReplicationSettings.DEFAULT);
+                    self,
+                    new ReplicaSet(0, List.of(A, B)),
+                    log.state(),
+                    applied,
+                    ReplicationSettings.DEFAULT,
+                    Generation.FIRST);
         }
 
         void run(Optional<Replica> peer) throws IOException {

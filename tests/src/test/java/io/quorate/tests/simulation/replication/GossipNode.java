@@ -14,6 +14,7 @@ import io.quorate.tests.simulation.RuleViolation;
 import io.quorate.tests.simulation.Simulator;
 import io.quorate.tests.simulation.VirtualDisk;
 import io.quorate.tests.simulation.VirtualProcess;
+import io.quorate.topology.Generation;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.merge.Dot;
@@ -136,7 +137,7 @@ final class GossipNode {
         log.stream()
                 .filter(batch -> !checkpoint.applied.covers(batch.lastDot()))
                 .forEach(this::apply);
-        core = new GossipReplica(origin, addedBy, stored, checkpoint.applied, cluster.settings);
+        core = new GossipReplica(origin, addedBy, stored, checkpoint.applied, cluster.settings, Generation.FIRST);
         core.checkpointed(checkpoint.applied);
         core.admitOnly(this::admits);
         core.awaited().resume(awaited);
