@@ -48,6 +48,7 @@ class ArchitectureTest {
         "io.quorate.failover.recovery.plan..",
         "io.quorate.wal.membership..",
         "io.quorate.wal.ship..",
+        "io.quorate.statemachine.kv",
         "io.quorate.wal.stripe",
         "io.quorate.paxos.core..",
         "io.quorate.gossip.swim..",

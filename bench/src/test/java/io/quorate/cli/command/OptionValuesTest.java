@@ -225,6 +225,7 @@ class OptionValuesTest {
             Map.entry("quorate standby promote", List.of("--yes")),
             Map.entry("quorate standby switchover", List.of("--yes")),
             Map.entry("quorate shards split", List.of("--yes")),
+            Map.entry("quorate shards trim", List.of("--yes")),
             Map.entry("quorate standby demote", List.of("--yes")),
             Map.entry("quorate standby arbiter remove", List.of("--yes")),
             Map.entry("quorate standby rejoin", List.of("--save", "target/saved", "--yes")),

@@ -84,7 +84,7 @@ class AccessMatrixTest {
 
     private static final Map<String, AccessRole> OPERATIONS = table(Map.of(
             AccessRole.READER, """
-            hello status members health query log.tail log.changes log.outcomes nodes.list routes.list shards.list skips.list slots.list
+            hello status members health query log.tail log.changes log.numbering log.outcomes nodes.list routes.list shards.list skips.list slots.list
             versions.survey failover.status failover.plan failover.history arbiter.status""",
             AccessRole.OPERATOR, """
             digest checkpoint versions.raise slots.change objects.list objects.change archive.check engine.check
@@ -93,7 +93,7 @@ class AccessMatrixTest {
             nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss routes.change cluster.join cluster.seed
             shards.create shards.remove shards.members shards.touch shards.choose preload.begin preload.look preload.seal
             shard.open shard.lead shard.close shard.promote shard.demote shard.fork peer.put peer.remove leader.transfer
-            handOver.plan handOver.swap handOver.state handOver.inherit
+            handOver.plan handOver.swap handOver.state handOver.inherit handOver.keys
             roster.change roster.put roster.handOver roster.drop failover.policy failover.record failover.rebalance failover.space
             salvage.holds salvage.read salvage.discard salvage.report salvage.locate salvage.forget verify
             repair.refill repair.scrub repair.floor repair.readmit

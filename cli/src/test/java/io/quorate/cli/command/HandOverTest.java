@@ -212,12 +212,8 @@ class HandOverTest {
     private static void checkExpiredOnlyIn(LocalNodes nodes, String half, String own, String other) {
         await().atMost(TIMEOUT).until(() -> nodes.replicas(half).stream()
                 .allMatch(replica -> replica.shipping().timers().pending() == 0));
-        String keys = run(nodes.servers(3), "kv scan " + half + " --limit 100000");
-        assertThat(keys).doesNotContain(own);
-        // On a slow machine, the key may have expired before the split.
-        assertThat(keys.contains(other))
-                .isEqualTo(run(nodes.servers(3), "kv scan orders --limit 100000 --consistency eventual")
-                        .contains(other));
+        assertThat(run(nodes.servers(3), "kv scan " + half + " --limit 100000")).doesNotContain(own, other);
+        expect(ExitCode.REFUSED, "WRONG_SHARD", nodes.servers(3), "kv get " + half + " " + other);
     }
 
     @Test

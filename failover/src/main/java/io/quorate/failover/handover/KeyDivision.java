@@ -4,6 +4,11 @@ import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
 import io.quorate.topology.route.KeyRanges;
 import io.quorate.topology.route.Route;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.Inheritance;
+import io.quorate.wal.ship.KeyShare;
+import io.quorate.wal.ship.OwnedKeys;
+import io.quorate.wal.slot.SlotCommand;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -48,6 +53,13 @@ final class KeyDivision {
     static Route at(String key, List<ShardId> halves) {
         return new KeyRanges(
                 List.of(new KeyRanges.Range("", key, halves.get(0)), new KeyRanges.Range(key, "", halves.get(1))));
+    }
+
+    /** Returns what a half takes over with its promotion. Below feature level 10, that is its share of the timers but not of the keys. */
+    static Inheritance inheritance(Route division, ShardId half, List<SlotCommand> slots, int featureLevel) {
+        Optional<OwnedKeys.Rule> keys = Optional.of(new OwnedKeys.Rule(half, List.of(division)))
+                .filter(rule -> featureLevel >= VersionSupport.OWNERSHIP);
+        return new Inheritance(slots, Optional.of(new KeyShare(division, half)), keys, Optional.empty());
     }
 
     /** The ring grows only if the shard has an odd number of arcs. */

@@ -19,6 +19,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.Inheritance;
+import io.quorate.wal.ship.KeysCommand;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.slot.SlotCommand;
 import java.util.List;
@@ -184,6 +185,10 @@ final class ShardLeader {
         call(
                 HandOverOps.INHERIT,
                 new HandOverOps.Inherit(id, predecessor.lsn(), predecessor.history(), inheritance.encode()));
+    }
+
+    void changeKeys(KeysCommand command) {
+        call(HandOverOps.CHANGE_KEYS, new HandOverOps.ChangeKeys(id, command.encode()));
     }
 
     /** Waits until the standbys of these slots are close behind a shard that still takes writes. */

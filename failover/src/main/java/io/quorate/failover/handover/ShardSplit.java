@@ -25,8 +25,6 @@ import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.Compression;
-import io.quorate.wal.ship.Inheritance;
-import io.quorate.wal.ship.KeyShare;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
@@ -245,13 +243,11 @@ public final class ShardSplit {
         changeRoutes();
         long pause = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
         progress.accept("the halves take the writes");
+        List<String> notes = notes(leader, last, slots);
+        notes.addAll(0, ShardTrim.afterSplit(leader.application(), halves, last));
         plan.takeOverAbort(); // An abort that lost against the seal may have marked the plan.
         plan.advance(Stage.DONE);
-        return new HandOverReport(
-                source.id,
-                names(),
-                before.standby() ? Optional.empty() : Optional.of(pause),
-                notes(leader, last, slots));
+        return new HandOverReport(source.id, names(), before.standby() ? Optional.empty() : Optional.of(pause), notes);
     }
 
     private void create(ShardLeader half, ReplicaStatus leader) {
@@ -371,7 +367,7 @@ public final class ShardSplit {
                         slot, archiveOf(half.id, slot, plan.get().archives()).toString())));
         LogState state = half.state();
         if (state.standby()) {
-            half.inherit(last, new Inheritance(inherited, Optional.of(new KeyShare(division(), half.id))));
+            half.inherit(last, KeyDivision.inheritance(division(), half.id, inherited, last.featureLevel()));
             return;
         }
         boolean undivided = last.timers() > 0 && state.timers() > 0 && state.timersDividedAtLsn() <= last.lsn();

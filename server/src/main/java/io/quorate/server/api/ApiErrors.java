@@ -53,7 +53,7 @@ final class ApiErrors {
             return of(write);
         }
         if (cause instanceof ReadUnavailableException read) {
-            return of(read.reason(), read.getMessage());
+            return of(read);
         }
         return cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
     }
@@ -63,8 +63,19 @@ final class ApiErrors {
             return HttpProblem.indeterminate(504, "INDETERMINATE", failure.getMessage());
         }
         return failure.outcome() instanceof AppendOutcome.Rejected rejected
-                ? of(rejected.reason(), rejected.message())
+                ? of(rejected)
                 : new HttpProblem(409, "REFUSED", failure.getMessage());
+    }
+
+    static HttpProblem of(ReadUnavailableException failure) {
+        return of(new AppendOutcome.Rejected(failure.reason(), String.valueOf(failure.getMessage()), failure.owner()));
+    }
+
+    static HttpProblem of(AppendOutcome.Rejected rejected) {
+        HttpProblem problem = of(rejected.reason(), rejected.message());
+        return rejected.owner()
+                .map(owner -> problem.with("owner", owner.value()))
+                .orElse(problem);
     }
 
     static HttpProblem of(RejectReason reason, String message) {
@@ -72,6 +83,7 @@ final class ApiErrors {
                 switch (reason) {
                     case INVALID -> 400;
                     case UNKNOWN_SHARD -> 404;
+                    case OTHER_HISTORY -> 410;
                     case TOO_LARGE -> 413;
                     case IDEMPOTENCY_KEY_REUSED -> 422;
                     case PERMISSION_DENIED -> 502;

@@ -9,7 +9,6 @@ import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.kv.client.SessionToken;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +37,7 @@ final class ApplicationApi {
                                 ByteEncoding.strictUtf8(result).orElse("the application refused the entry"))
                         .with("result", ByteEncoding.BASE64URL.encode(result));
             }
-            HttpReply reply = result(shard, result, committed.lsn());
+            HttpReply reply = result(shard, result, committed.revision());
             return committed.missing().isEmpty()
                     ? reply
                     : reply.with("Quorate-Missing", String.join(",", committed.missing()));
@@ -47,7 +46,7 @@ final class ApplicationApi {
             return HttpReply.empty(202);
         }
         if (outcome instanceof AppendOutcome.Rejected rejected) {
-            throw ApiErrors.of(rejected.reason(), rejected.message());
+            throw ApiErrors.of(rejected);
         }
         if (outcome instanceof AppendOutcome.Indeterminate unknown) {
             throw HttpProblem.indeterminate(
@@ -68,12 +67,12 @@ final class ApplicationApi {
                         Completions.cause(failure) instanceof IllegalArgumentException malformed
                                 ? HttpProblem.invalid(malformed.getMessage())
                                 : failure))
-                .thenApply(answer -> result(shard, answer.value(), answer.applied()));
+                .thenApply(answer -> result(shard, answer.value(), answer.revision()));
     }
 
     /** The positions of a gossip shard mean nothing at another replica, so they are left out. */
-    private static HttpReply result(ShardTarget shard, Bytes value, Lsn lsn) {
+    private static HttpReply result(ShardTarget shard, Bytes value, long revision) {
         HttpReply reply = HttpReply.of(200, KeyApi.BYTES, value);
-        return shard.isGossip() ? reply : reply.with("Quorate-Lsn", Long.toString(lsn.value()));
+        return shard.isGossip() ? reply : reply.with("Quorate-Lsn", Long.toString(revision));
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ChangePosition;
 import io.quorate.statemachine.node.ChangeReader;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.log.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -56,8 +57,11 @@ final class ChangeFeed {
     }
 
     /** Returns where a watcher starts, once the shard has confirmed that it can be read from there. */
-    CompletableFuture<ChangePosition> open(Optional<ChangePosition> after) {
-        return share(new Read(after, false)).thenApply(page -> after.orElse(page.end()));
+    CompletableFuture<ChangePosition> open(Optional<ChangePosition> after, Bytes prefix) {
+        return share(new Read(after, false)).thenApply(page -> {
+            reader.requireOwned(prefix);
+            return after.orElse(page.end());
+        });
     }
 
     /** Returns a page that continues a position. It is empty if the shard stays idle. */

@@ -11,6 +11,7 @@ import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.node.ChangePosition;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadUnavailableException;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Optional;
@@ -72,7 +73,7 @@ final class ChangeStream {
         AccessRole role = LogOps.CHANGES.role(shard.id().value());
         ChangeFeeds feeds = shard.cluster().changes();
         return CompletableFuture.supplyAsync(() -> feeds.join(shard.descriptor(), call.text("slot")), call.executor())
-                .thenCompose(feed -> feed.open(after)
+                .thenCompose(feed -> feed.open(after, prefix)
                         .handleAsync(
                                 (start, failure) -> {
                                     if (failure != null) {
@@ -97,6 +98,9 @@ final class ChangeStream {
         Throwable cause = Completions.cause(failure);
         if (cause instanceof AdminException named) {
             return ApiErrors.of(named, false);
+        }
+        if (cause instanceof ReadUnavailableException refused) {
+            return ApiErrors.of(refused);
         }
         if (cause instanceof HttpProblem problem) {
             return problem;

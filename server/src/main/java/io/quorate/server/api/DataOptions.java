@@ -6,7 +6,6 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.client.SessionToken;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
@@ -94,7 +93,7 @@ final class DataOptions {
     static ReadConsistency consistency(HttpCall call) {
         ReadConsistency named = consistency(call, "linearizable");
         return call.number("after", 0, Long.MAX_VALUE)
-                .<ReadConsistency>map(lsn -> new ReadConsistency.Session(new Lsn(lsn)))
+                .<ReadConsistency>map(ReadConsistency.After::new)
                 .orElse(named);
     }
 

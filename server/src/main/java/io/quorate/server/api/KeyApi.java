@@ -15,7 +15,6 @@ import io.quorate.statemachine.kv.client.KvDecision;
 import io.quorate.statemachine.kv.client.KvItem;
 import io.quorate.statemachine.kv.client.KvWritten;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import java.time.Duration;
 import java.util.List;
@@ -87,8 +86,8 @@ final class KeyApi {
                     "'ttlMillis' needs a Raft or Paxos shard, and " + shard.id() + " is a gossip shard");
         }
         return write(shard, call, new KvCommand.Put(ByteEncoding.key(call, "key"), call.body(), ttl))
-                .thenApply(written -> written.lsn()
-                        .map(lsn -> reply(written).with("ETag", entityTag(lsn.value())))
+                .thenApply(written -> written.version()
+                        .map(version -> reply(written).with("ETag", entityTag(version)))
                         .orElseGet(() -> reply(written)));
     }
 
@@ -121,7 +120,7 @@ final class KeyApi {
     }
 
     static HttpReply reply(KvWritten written) {
-        Optional<Long> version = written.lsn().map(Lsn::value);
+        Optional<Long> version = written.version();
         Optional<String> token =
                 written.receipt().map(receipt -> receipt.token().toString()).or(() -> version.map(Object::toString));
         return ApiJson.ok(new WrittenView(version.orElse(null), token.orElse(null), new TreeSet<>(written.missing())));
@@ -148,10 +147,8 @@ final class KeyApi {
     }
 
     static KvWritten decided(KvDecision decision, Function<KvResult.Failed, HttpProblem> problem) {
-        if (decision.failure().isPresent()) {
-            throw problem.apply(decision.failure().get());
-        }
-        return new KvWritten(Optional.of(decision.lsn()), decision.missing());
+        return decision.written()
+                .orElseThrow(() -> problem.apply(decision.failure().orElseThrow()));
     }
 
     static HttpProblem conditionFailed(String subject, KvResult.Failed failed) {

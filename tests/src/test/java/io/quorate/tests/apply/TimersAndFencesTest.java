@@ -381,7 +381,7 @@ class TimersAndFencesTest {
         replica.commit(KvCommand.put(KEY, KEY, TTL));
         assertStale(replica, new FencingToken(new UUID(9, 9), 1, 1));
         UUID next = new UUID(3, 4);
-        replica.machine.continueIn(next, 1, 5);
+        replica.machine.continueIn(next, 1, 5, Optional.empty());
         replica.restart();
         assertStale(replica, new FencingToken(GROUP, 1, 1));
         assertThat(replica.dueAt(256)).hasSize(1);
@@ -406,7 +406,7 @@ class TimersAndFencesTest {
         List<AppendOutcome> first = replica.commit(List.of(failing, put, failing, put));
         assertThat(first.subList(2, 4)).isEqualTo(first.subList(0, 2));
 
-        replica.machine.continueIn(new UUID(3, 4), 1, 5);
+        replica.machine.continueIn(new UUID(3, 4), 1, 5, Optional.empty());
         replica.restart();
 
         assertThat(replica.commit(List.of(failing, put))).isEqualTo(first.subList(0, 2));

@@ -305,6 +305,7 @@ class JobsAndTimersTest {
 
                 standby.typed().promoteStandby(SHARD);
                 assertThat(heard.awaitToken().timeline()).isGreaterThan(old.timeline());
+                assertThat(heard.awaitToken().epoch()).isGreaterThan(old.epoch());
                 assertThatThrownBy(() ->
                                 KvClient.of(client.shard(SHARD).fenced(old)).delete(LASTING))
                         .hasMessageContaining("STALE_EPOCH");
@@ -352,6 +353,14 @@ class JobsAndTimersTest {
                 admin, archive, place.toString(), new Until(new Lsn(2), Long.MAX_VALUE), (lsn, bytes) -> {});
         ShardRecord reserved = restore.reserve(SHARD, List.of(), 1, SuiteEngine.consensus());
         restore.load(reserved);
-        restore.open(reserved);
+        if (featureLevel < VersionSupport.EMBEDDING) { // A restore would raise the level, and a promotion does not.
+            await().atMost(Nodes.PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> admin.typed().promoteStandby(SHARD) != null);
+        } else {
+            restore.open(reserved);
+            assertThat(admin.typed().surveyVersions(SHARD).versions().featureLevel())
+                    .isEqualTo(VersionSupport.OWNERSHIP);
+        }
     }
 }

@@ -84,6 +84,11 @@ public final class KeyRanges implements Route {
         return holders.floorEntry(key).getValue();
     }
 
+    /** Returns the first boundary after a key. All keys in between are in the same range as that key, or in none. */
+    public Optional<byte[]> boundaryAfter(byte[] key) {
+        return Optional.ofNullable(holders.higherKey(key)).map(byte[]::clone);
+    }
+
     /** In the order of their keys. */
     public List<Range> ranges() {
         return ranges;

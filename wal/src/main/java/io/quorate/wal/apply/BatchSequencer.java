@@ -15,6 +15,7 @@ import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.Inheritance;
+import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.slot.Slots;
@@ -46,9 +47,12 @@ public final class BatchSequencer {
     private final Slots slots;
     private final StripedObjects objects;
     private final FollowedLog followed;
+    private final CurrentNumbering numbering;
     private Set<Lsn> skippedByPrimary = Set.of();
     private Predicate<Bytes> pendingTimers = timer -> false;
     private Function<LogRecord, Optional<AppendOutcome>> keyedAnswers = record -> Optional.empty();
+    private Function<LogRecord, Optional<Rejected>> foreignKeys = record -> Optional.empty();
+    private Function<LogEntry, ApplyResult> keyChanges = entry -> ApplyResult.refusal("this log keeps no keys");
     private long repeatedBytes;
     private long applied;
     /** Invariant: never goes back. */
@@ -74,6 +78,7 @@ public final class BatchSequencer {
         this.slots = system.slots();
         this.objects = system.objects();
         this.followed = system.followed();
+        this.numbering = system.numbering();
         this.applied = applied.value();
         this.clusterTimeMillis = clusterTimeMillis;
     }
@@ -86,6 +91,17 @@ public final class BatchSequencer {
     /** Sets what answers a record that must not become an entry because of its {@link LogRecord#keyDigest}. */
     public void checkKeysWith(Function<LogRecord, Optional<AppendOutcome>> answers) {
         keyedAnswers = answers;
+    }
+
+    /**
+     * Sets what keeps the shard's keys.
+     *
+     * @param foreign rejects a command that names a key of another shard
+     * @param changes applies an entry of kind {@link EntryKind#KEYS}
+     */
+    public void ownKeysWith(Function<LogRecord, Optional<Rejected>> foreign, Function<LogEntry, ApplyResult> changes) {
+        foreignKeys = foreign;
+        keyChanges = changes;
     }
 
     public Lsn applied() {
@@ -155,7 +171,11 @@ public final class BatchSequencer {
         if (known.isEmpty() && record.isConditional()) { // A retry keeps its answer after the epoch has ended.
             known = keyedAnswers.apply(record).map(this::limitRepeats).or(() -> unmetCondition(record, epoch));
         }
-        return known.isPresent() ? known.get() : applyNew(record, epoch, application, placed);
+        if (known.isPresent()) {
+            return known.get();
+        }
+        Optional<Rejected> foreign = foreignKeys.apply(record);
+        return foreign.isPresent() ? foreign.get() : applyNew(record, epoch, application, placed);
     }
 
     private AppendOutcome limitRepeats(AppendOutcome answer) {
@@ -177,7 +197,8 @@ public final class BatchSequencer {
                     .map(gone ->
                             new Rejected(RejectReason.INVALID, "the timer is not due, has fired or was cancelled"));
         }
-        FencingToken present = followed.standing().history().tokenOf(epoch);
+        FencingToken present =
+                followed.standing().history().tokenOf(numbering.get().epochOf(epoch));
         return record.fence()
                 .filter(token -> !token.equals(present))
                 .map(token -> new Rejected(
@@ -199,13 +220,14 @@ public final class BatchSequencer {
         skippedByPrimary = shipped.skipped();
         for (LogEntry entry : shipped.entries()) {
             if (entry.lsn().value() > applied) {
-                replay(entry, application);
+                numbering.set(numbering.get().following(applied(), shipped.steps()));
+                replayNumbered(entry, application);
                 placed.accept(entry);
                 last = Optional.of(entry);
             }
         }
         last.ifPresent(entry -> {
-            followed.followed(shipped.history(), entry);
+            followed.followed(shipped.history(), entry, numbering.get().termOf(entry));
             slots.end();
             objects.end();
         });
@@ -223,12 +245,24 @@ public final class BatchSequencer {
         if (record.kind() == EntryKind.SESSION_OPEN && sessions.isFull()) {
             return new Rejected(RejectReason.TOO_MANY_SESSIONS, "the shard has as many writer sessions as it may");
         }
-        LogEntry entry = new LogEntry(new Lsn(applied + 1), epoch, clusterTimeMillis, record);
+        numberPromotion(record);
+        LogEntry entry = new LogEntry(new Lsn(applied + 1), numbering.get().epochOf(epoch), clusterTimeMillis, record);
         ApplyResult result = record.kind() == EntryKind.USER ? application.apply(entry) : applySystem(entry);
         applied++;
         sessions.remember(record, applied, result);
         placed.accept(entry);
         return new Committed(entry.lsn(), result);
+    }
+
+    /** A leader that had not yet applied the raise of the feature level sends no stamp. The numbers rise without its clock then. */
+    private void numberPromotion(LogRecord record) {
+        if (record.kind() == EntryKind.PROMOTE) {
+            Inheritance.in(record.payload())
+                    .stamp()
+                    .or(() -> Optional.of(new Numbering.Stamp(0, Inheritance.isPlain(record.payload())))
+                            .filter(blind -> versions.current().featureLevel() >= VersionSupport.OWNERSHIP))
+                    .ifPresent(stamp -> numbering.set(numbering.get().begin(applied(), stamp)));
+        }
     }
 
     /**
@@ -243,6 +277,11 @@ public final class BatchSequencer {
         if (entry.lsn().value() != applied + 1) {
             throw new IllegalArgumentException("entry " + entry.lsn() + " does not follow " + applied);
         }
+        numberPromotion(entry.record());
+        return replayNumbered(entry, application);
+    }
+
+    private ApplyResult replayNumbered(LogEntry entry, Function<LogEntry, ApplyResult> application) {
         versions.check();
         clusterTimeMillis = Math.max(clusterTimeMillis, entry.timestampMillis());
         sessions.expire(clusterTimeMillis);
@@ -285,6 +324,11 @@ public final class BatchSequencer {
             return versions.current().featureLevel() >= VersionSupport.STRIPES
                     ? objects.apply(entry)
                     : ApplyResult.refusal("striped objects need feature level " + VersionSupport.STRIPES);
+        }
+        if (record.kind() == EntryKind.KEYS) {
+            return versions.current().featureLevel() >= VersionSupport.OWNERSHIP
+                    ? keyChanges.apply(entry)
+                    : ApplyResult.refusal("changes of a shard's keys need feature level " + VersionSupport.OWNERSHIP);
         }
         if (record.writer() == 0) {
             return ApplyResult.refusal(record.kind() + " outside of a session");

@@ -1,6 +1,7 @@
 package io.quorate.wal.apply;
 
 import io.quorate.wal.ship.FollowedLog;
+import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.slot.SlotNeed;
 import io.quorate.wal.slot.Slots;
 import io.quorate.wal.stripe.StripedObjects;
@@ -14,8 +15,19 @@ import java.util.Optional;
  * @param slots replication slots
  * @param objects striped objects
  * @param followed whether the log follows another one
+ * @param numbering the revisions and epochs of its entries
  */
-public record SystemState(AgreedVersions versions, Slots slots, StripedObjects objects, FollowedLog followed) {
+public record SystemState(
+        AgreedVersions versions,
+        Slots slots,
+        StripedObjects objects,
+        FollowedLog followed,
+        CurrentNumbering numbering) {
+    /** For a log in its first timeline. */
+    public SystemState(AgreedVersions versions, Slots slots, StripedObjects objects, FollowedLog followed) {
+        this(versions, slots, objects, followed, new CurrentNumbering(Numbering.FIRST));
+    }
+
     public SystemState {
         Objects.requireNonNull(versions, "versions");
         Objects.requireNonNull(slots, "slots");

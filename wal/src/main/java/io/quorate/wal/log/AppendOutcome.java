@@ -1,7 +1,9 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.ShardId;
 import java.util.Collections;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -14,8 +16,15 @@ public sealed interface AppendOutcome {
      * @param result the application's answer
      * @param missing names of the voters that a concern above MAJORITY still waited for when its time was over; empty if the
      *     concern was met
+     * @param revision the version of what it wrote, and a token for {@link ReadConsistency.After}. It equals the LSN until the shard is
+     *     restored, recovered or promoted; unlike the LSN, it is not used again after that
      */
-    record Committed(Lsn lsn, ApplyResult result, Set<String> missing) implements AppendOutcome {
+    record Committed(Lsn lsn, ApplyResult result, Set<String> missing, long revision) implements AppendOutcome {
+        /** An entry whose revision is its LSN. */
+        public Committed(Lsn lsn, ApplyResult result, Set<String> missing) {
+            this(lsn, result, missing, Objects.requireNonNull(lsn, "lsn").value());
+        }
+
         public Committed {
             Objects.requireNonNull(lsn, "lsn");
             Objects.requireNonNull(result, "result");
@@ -37,8 +46,17 @@ public sealed interface AppendOutcome {
      */
     record LeaderDurable(long epoch, long index) implements AppendOutcome {}
 
-    /** Certainly not applied, and never will be. */
-    record Rejected(RejectReason reason, String message) implements AppendOutcome {
+    /**
+     * Certainly not applied, and never will be.
+     *
+     * @param owner for {@link RejectReason#WRONG_SHARD}, the shard that the key went to
+     */
+    record Rejected(RejectReason reason, String message, Optional<ShardId> owner) implements AppendOutcome {
+        /** A rejection that names no other shard. */
+        public Rejected(RejectReason reason, String message) {
+            this(reason, message, Optional.empty());
+        }
+
         public Rejected {
             Objects.requireNonNull(reason, "reason");
             Objects.requireNonNull(message, "message");

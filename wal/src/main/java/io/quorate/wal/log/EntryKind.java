@@ -31,7 +31,9 @@ public enum EntryKind {
     /** Changes a striped object, from feature level 3 on. Payload: {@code StripeCommand}. Outside of any session. */
     STRIPE(10),
     /** Changes the shard's guard, from feature level 8 on. Payload: {@code ShardGuard.Swap}. Outside of any session. */
-    GUARD(11);
+    GUARD(11),
+    /** Changes which keys the shard keeps, from feature level 10 on. Payload: {@code KeysCommand}. Outside of any session. */
+    KEYS(12);
 
     private static final EntryKind[] BY_CODE = values();
 

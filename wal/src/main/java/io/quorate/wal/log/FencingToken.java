@@ -4,15 +4,15 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * Identifies one period of leadership of a shard. The epoch alone does not, because epochs start again in a shard that is recovered,
- * restored, promoted or created again.
+ * Identifies one period of leadership of a shard.
  *
- * <p>To fence another system, compare the timeline first and then the epoch: a later leader has the higher pair. That order does not hold
- * for a shard that was created again or restored, or between two copies of a log that both continue.
+ * <p>To fence another system, compare the epochs. From feature level 10 on, a later leader has the higher one, also after a restore,
+ * recovery, promotion or split. Below that level, these start the epochs again: compare the timeline first, which may fall in a restore.
+ * Neither order holds for a shard that was created again empty.
  *
  * @param group the consensus group, which differs for each cluster, shard and generation
  * @param timeline from 1; a recovery or a promotion adds 1
- * @param epoch the leader's epoch in that group, which its entries have as {@link LogEntry#epoch}
+ * @param epoch the leader's epoch, which its entries have as {@link LogEntry#epoch}
  */
 public record FencingToken(UUID group, int timeline, long epoch) {
     public FencingToken {

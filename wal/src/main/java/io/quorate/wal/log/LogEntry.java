@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
  * One entry of a shard's log: a record that was committed and given its place.
  *
  * @param lsn its place, from 1
- * @param epoch fencing number of the leader that logged it (Raft term, Paxos ballot)
+ * @param epoch fencing number of the leader that logged it (Raft term, Paxos ballot), as in {@link FencingToken#epoch}
  * @param timestampMillis cluster time of its batch: the only time that an apply function may use
  * @param record what the writer submitted
  */

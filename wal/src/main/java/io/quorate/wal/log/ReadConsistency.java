@@ -25,6 +25,19 @@ public sealed interface ReadConsistency {
     /** Sees at least everything up to an LSN: read your own writes by the LSN of the last one. */
     record Session(Lsn atLeast) implements ReadConsistency {}
 
+    /**
+     * Sees the write that has a {@linkplain AppendOutcome.Committed#revision revision}, and all before it. If a restore, recovery or
+     * promotion has lost that write, the read fails with {@link RejectReason#OTHER_HISTORY}. {@link Session} cannot tell, because LSNs
+     * are used again.
+     */
+    record After(long revision) implements ReadConsistency {
+        public After {
+            if (revision < 0) {
+                throw new IllegalArgumentException("revision < 0: " + revision);
+            }
+        }
+    }
+
     /** Sees some prefix of the log. */
     record Eventual() implements ReadConsistency {}
 }

@@ -1,6 +1,8 @@
 package io.quorate.wal.log;
 
+import io.quorate.topology.ShardId;
 import java.util.Objects;
+import java.util.Optional;
 
 /** A read of the consistency asked for cannot be served here and now. */
 public final class ReadUnavailableException extends RuntimeException {
@@ -8,13 +10,27 @@ public final class ReadUnavailableException extends RuntimeException {
 
     private final RejectReason reason;
 
+    /** A name, because exceptions are serializable; null if there is none. */
+    private final String owner;
+
     /**
      * @param reason why, for programs
      * @param message why, and what to do, for people
      */
     public ReadUnavailableException(RejectReason reason, String message) {
+        this(reason, message, Optional.empty());
+    }
+
+    /** The same with the shard that a key went to. */
+    public ReadUnavailableException(RejectReason reason, String message, Optional<ShardId> owner) {
         super(message);
+        this.owner = owner.map(ShardId::value).orElse(null);
         this.reason = Objects.requireNonNull(reason, "reason");
+    }
+
+    /** For {@link RejectReason#WRONG_SHARD}, returns the shard that the key went to. */
+    public Optional<ShardId> owner() {
+        return Optional.ofNullable(owner).map(ShardId::new);
     }
 
     /** Why. */

@@ -32,7 +32,7 @@ public enum RejectReason {
     STANDBY(14, false),
     /** What was shipped does not follow what the standby has: it has to be sent from there on. */
     GAP(15, true),
-    /** What was shipped is of a log that went another way than the standby's. */
+    /** What was shipped is of a log that went another way than the standby's, or the shard's history lacks a read's revision. */
     OTHER_HISTORY(16, false),
     /** More of the shard's log waits for its archive than that allows: appends are refused until it has caught up. */
     ARCHIVE_BEHIND(17, true),
@@ -43,7 +43,9 @@ public enum RejectReason {
     /** The shard knows the append's idempotency key from another command. */
     IDEMPOTENCY_KEY_REUSED(20, false),
     /** The shard has no room for a new idempotency key until earlier ones are old enough to be dropped. */
-    TOO_MANY_IDEMPOTENCY_KEYS(21, true);
+    TOO_MANY_IDEMPOTENCY_KEYS(21, true),
+    /** A key of the request belongs to another shard, which the refusal names as its {@code owner}. */
+    WRONG_SHARD(22, false);
 
     private final int code;
     private final boolean retryable;

@@ -220,12 +220,17 @@ public final class FollowedLog {
 
     /** Notes that entries of the primary were applied, up to the last of them. */
     public void followed(LogHistory source, LogEntry last) {
+        followed(source, last, last.epoch());
+    }
+
+    /** The same for an entry whose epoch is not the term that its sender names. */
+    public void followed(LogHistory source, LogEntry last, long term) {
         if (guard.needsLease()) { // a former primary follows its successor
             guard = ShardGuard.ABSENT;
         }
         history = source.upTo(last.lsn());
         lastChecksum = last.checksum();
-        epoch = last.epoch();
+        epoch = term;
         fork = 0;
         changed = true;
     }

@@ -17,13 +17,14 @@ import java.util.Set;
  *
  * <pre>
  * offset size  big-endian
- *      0    1  version, 1
+ *      0    1  version: 1, or 2 if there are steps
  *      1    1  {@link Compression}
  *      2    2  reserved, 0
  *      4    4  checksum of the entry before the first one; 0 if it is not known
  *      8    4  length of the entries before they were compressed
  *     12    .  {@link LogHistory} of the primary: 2 number of lives, 24 each
  *      .    2  number of skipped entries, 8 each
+ *      .    .  only in version 2: the steps, as in {@link Numbering}
  *      .    .  the entries as {@link EntryFrames}
  * </pre>
  *
@@ -32,9 +33,12 @@ import java.util.Set;
  * @param entries one behind the other, without a gap; none only to ask how far the standby is
  * @param skipped those that the primary skipped, since its application could not apply them: see {@link
  *     io.quorate.wal.log.ApplyResult#SKIPPED}. Without entries it names the entry of a {@link #checksumQuery}
+ * @param steps those that begin among the entries. A recovery logs no entry from which a standby could learn its step
  */
-public record ShippedEntries(LogHistory history, int before, List<LogEntry> entries, Set<Lsn> skipped) {
+public record ShippedEntries(
+        LogHistory history, int before, List<LogEntry> entries, Set<Lsn> skipped, List<Numbering.Step> steps) {
     private static final int VERSION = 1;
+    private static final int STEPS_VERSION = 2;
     private static final int HEADER_BYTES = 12;
 
     public ShippedEntries {
@@ -51,11 +55,17 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
             throw new IllegalArgumentException("shipped from a log without a history");
         }
         skipped = Set.copyOf(skipped);
+        steps = List.copyOf(steps);
         for (LogEntry entry : entries) {
             if (!entry.kind().takesLsn() || entry.timestampMillis() < 0) {
                 throw new IllegalArgumentException("no entry of a log: " + entry);
             }
         }
+    }
+
+    /** For entries among which no numbering begins. */
+    public ShippedEntries(LogHistory history, int before, List<LogEntry> entries, Set<Lsn> skipped) {
+        this(history, before, entries, skipped, List.of());
     }
 
     /** Without any that were skipped. */
@@ -75,7 +85,11 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
 
     /** The form that {@link #decode} reads, no longer than without compression. */
     public Bytes encode(Compression compression) {
-        int bodyAt = HEADER_BYTES + history.encodedBytes() + Short.BYTES + Long.BYTES * skipped.size();
+        Bytes numbering = steps.isEmpty()
+                ? Bytes.EMPTY
+                : Numbering.write(steps, new Encoder()).toBytes();
+        int bodyAt =
+                HEADER_BYTES + history.encodedBytes() + Short.BYTES + Long.BYTES * skipped.size() + numbering.length();
         byte[] bytes = EntryFrames.encode(entries, bodyAt);
         Bytes plain = Bytes.wrap(bytes, bodyAt, bytes.length - bodyAt);
         Bytes body = compression.shrink(plain).orElse(plain);
@@ -83,10 +97,12 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
             bytes = new byte[bodyAt + body.length()];
             body.copyTo(bytes, bodyAt);
         }
-        Encoder head = new Encoder(bodyAt).u8(VERSION).u8((body == plain ? Compression.NONE : compression).ordinal());
+        Encoder head = new Encoder(bodyAt)
+                .u8(steps.isEmpty() ? VERSION : STEPS_VERSION)
+                .u8((body == plain ? Compression.NONE : compression).ordinal());
         head.u16(0).i32(before).i32(plain.length()).raw(history.encode()).u16(skipped.size());
         skipped.stream().sorted().forEach(lsn -> head.u64(lsn.value()));
-        head.view().copyTo(bytes, 0);
+        head.raw(numbering).view().copyTo(bytes, 0);
         return Bytes.wrap(bytes);
     }
 
@@ -102,15 +118,20 @@ public record ShippedEntries(LogHistory history, int before, List<LogEntry> entr
 
     /** @throws CorruptFormatException if it is not intact, or of a newer build */
     public static ShippedEntries decode(Bytes bytes) {
-        if (bytes.length() < HEADER_BYTES || bytes.at(0) != VERSION || bytes.at(2) != 0 || bytes.at(3) != 0) {
-            throw new CorruptFormatException("no shipped entries of version " + VERSION + ": " + bytes);
+        if (bytes.length() < HEADER_BYTES
+                || bytes.at(0) != VERSION && bytes.at(0) != STEPS_VERSION
+                || bytes.at(2) != 0
+                || bytes.at(3) != 0) {
+            throw new CorruptFormatException(
+                    "no shipped entries of version " + VERSION + " or " + STEPS_VERSION + ": " + bytes);
         }
         return Decoder.decode("shipped entries", bytes, in -> {
             Bytes header = in.raw(HEADER_BYTES);
             LogHistory history = LogHistory.read(in);
             Set<Lsn> skipped = Set.copyOf(in.repeat(in.u16(), lsn -> new Lsn(in.u64())));
+            List<Numbering.Step> steps = header.at(0) == VERSION ? List.of() : Numbering.read(in);
             Bytes body = Compression.open(header.at(1), in.rest(), header.intAt(8));
-            return new ShippedEntries(history, header.intAt(4), EntryFrames.decode(body), skipped);
+            return new ShippedEntries(history, header.intAt(4), EntryFrames.decode(body), skipped, steps);
         });
     }
 }

@@ -68,6 +68,9 @@ public record QuorateSetup(
         if (consistency instanceof ReadConsistency.Session session) {
             return "session=" + session.atLeast().value();
         }
+        if (consistency instanceof ReadConsistency.After after) {
+            return "after=" + after.revision();
+        }
         if (consistency instanceof ReadConsistency.Eventual) {
             return "eventual";
         }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "shards",
         description = {
-            "Lists, creates, upgrades, splits and removes shards, and skips entries that cannot be applied.",
+            "Lists, creates, upgrades, splits, trims and removes shards, and skips entries that cannot be applied.",
             "",
             "A shard is a replicated log with an application, such as 'kv' (keys and values) or 'log' (entries under"
                     + " their LSN)."
@@ -45,6 +45,7 @@ import picocli.CommandLine.Parameters;
             ShardsCommand.Create.class,
             ShardsUpgradeCommand.class,
             ShardsSplitCommand.class,
+            ShardsTrimCommand.class,
             ShardsSkipCommand.class,
             ShardsRemoveCommand.class
         })

@@ -21,7 +21,6 @@ import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvDecision;
 import io.quorate.statemachine.kv.client.KvReading;
-import io.quorate.statemachine.kv.client.KvWritten;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.statemachine.route.Router;
 import io.quorate.statemachine.service.AdminException;
@@ -337,7 +336,7 @@ public final class KvCommand extends CommandGroup {
                                         + encodings().values().field(entry.value()) + "'")
                                 .orElse("there is no key " + quoted(key())));
             }
-            return WriteOptions.print(new KvWritten(Optional.of(decision.lsn()), decision.missing()), out);
+            return WriteOptions.print(decision.written().orElseThrow(), out);
         }
     }
 

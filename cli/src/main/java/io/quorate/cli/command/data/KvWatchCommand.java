@@ -104,10 +104,12 @@ final class KvWatchCommand extends OnOneShard implements Callable<Integer> {
             ChangeReader reader = new ChangeReader(admin, found, Optional.ofNullable(slot));
             if (position == null) {
                 position = reader.start();
+                reader.requireOwned(wanted);
             }
             output().progress("kv watch: watching after " + position);
             while (!isDone()) {
                 next(reader).ifPresent(page -> {
+                    reader.requireOwned(wanted);
                     print(page, wanted);
                     place.ifPresent(kept -> confirm(kept, page.entries().size()));
                 });

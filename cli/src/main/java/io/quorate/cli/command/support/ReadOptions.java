@@ -20,7 +20,7 @@ public final class ReadOptions {
             converter = ConsistencyConverter.class,
             description =
                     "linearizable: all that was acknowledged before; bounded=2s: at most that old; session=LSN: at least up to "
-                            + "that entry; eventual: some earlier state. Default: linearizable; eventual on a gossip shard")
+                            + "that entry; after=VERSION: that write, or an error if it was lost; eventual: some earlier state. Default: linearizable; eventual on a gossip shard")
     private ReadConsistency consistency;
 
     @Option(
@@ -65,6 +65,9 @@ public final class ReadOptions {
                     Duration bound = DurationText.parse(text.substring(text.indexOf('=') + 1));
                     return new ReadConsistency.BoundedStaleness(bound);
                 }
+                if (word.startsWith("after=")) {
+                    return new ReadConsistency.After(Long.parseLong(word.substring("after=".length())));
+                }
                 if (word.startsWith("session=")) {
                     return new ReadConsistency.Session(new Lsn(Long.parseLong(word.substring("session=".length()))));
                 }
@@ -75,8 +78,8 @@ public final class ReadOptions {
                 case "linearizable" -> ReadConsistency.LINEARIZABLE;
                 case "eventual" -> ReadConsistency.EVENTUAL;
                 default ->
-                    throw new TypeConversionException(
-                            "'" + text + "' is none of linearizable, bounded=TIME, session=LSN, eventual");
+                    throw new TypeConversionException("'" + text
+                            + "' is none of linearizable, bounded=TIME, session=LSN, after=VERSION, eventual");
             };
         }
     }

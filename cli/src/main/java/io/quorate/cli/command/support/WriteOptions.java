@@ -41,6 +41,7 @@ public final class WriteOptions {
         Map<String, Object> json = new LinkedHashMap<>();
         Set<String> missing = new TreeSet<>(written.missing());
         json.put("lsn", written.lsn().map(lsn -> (Object) lsn.value()).orElse(null));
+        written.version().ifPresent(version -> json.put("version", version));
         json.put("missing", missing);
         String place = written.lsn().map(lsn -> "lsn " + lsn).orElse("on the leader's disk, may still be lost");
         if (written.receipt().isPresent()) {

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Turns answers from the wire into events of the shards that asked. */
 final class Answers {
@@ -46,7 +47,8 @@ final class Answers {
             AppendOutcome outcome = new Indeterminate(run.message());
             inFlight.answer(run.firstId(), run.count(), (answered, at) -> same(outcome, address, answered));
         } else if (response instanceof CommittedShort one) {
-            AppendOutcome outcome = new Committed(one.lsn(), compact(one.result()), one.missing());
+            AppendOutcome outcome = new Committed(
+                    one.lsn(), compact(one.result()), one.missing(), one.lsn().value() + one.revisionOffset());
             inFlight.answer(one.id(), 1, (answered, at) -> same(outcome, address, answered));
         } else if (response instanceof Location location) {
             inFlight.answer(location.id(), 1, (answered, at) -> {
@@ -71,7 +73,7 @@ final class Answers {
         long lsn = run.firstLsn().value() + at;
         ApplyResult result = compact(run.result());
         for (int i = 0; i < appends.size(); i++) {
-            outcomes.add(new Committed(new Lsn(lsn + i), result));
+            outcomes.add(new Committed(new Lsn(lsn + i), result, Set.of(), lsn + i + run.revisionOffset()));
         }
         answered.shard().step(new ShardEvent.AppendsAnswered(address, appends, outcomes, Optional.empty()));
     }
@@ -98,9 +100,9 @@ final class Answers {
 
     private static void rejected(RejectedRun run, String address, InFlight.Answered answered) {
         if (answered.isAppends()) {
-            appends(new Rejected(run.reason(), run.message()), address, answered, run.hint());
+            appends(new Rejected(run.reason(), run.message(), run.owner()), address, answered, run.hint());
         } else if (answered.isQueries()) {
-            ReadAnswer refused = new ReadAnswer.Refused(run.reason(), run.message());
+            ReadAnswer refused = new ReadAnswer.Refused(run.reason(), run.message(), run.owner());
             List<Query> queries = answered.queries();
             answered.shard()
                     .step(new ShardEvent.QueriesAnswered(
@@ -115,8 +117,10 @@ final class Answers {
         List<Query> queries = answered.queries();
         List<ReadAnswer> answers = new ArrayList<>(queries.size());
         for (int i = 0; i < queries.size(); i++) {
-            answers.add(new ReadAnswer.Found(
-                    new QueryResult(run.applied(), run.values().get(at + i).compact())));
+            answers.add(new ReadAnswer.Found(new QueryResult(
+                    run.applied(),
+                    run.values().get(at + i).compact(),
+                    run.applied().value() + run.revisionOffset())));
         }
         answered.shard().step(new ShardEvent.QueriesAnswered(address, queries, answers, Optional.empty()));
     }

@@ -10,6 +10,8 @@ import io.quorate.statemachine.wire.ResponseCodec;
 import io.quorate.statemachine.wire.ServerResponse;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,7 +64,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
         this.channel = channels.open(address, this::progressed);
         this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
         gathered.add(new ClientRequest.Hello(
-                ClientRequest.Hello.FENCES, loop.binding().cluster()));
+                ClientRequest.Hello.REVISIONS, loop.binding().cluster()));
     }
 
     /** On a slow link, a ping or its answer waits behind large messages. */
@@ -201,12 +203,20 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
                 new ClientRequest.QueryGroup(
                         id,
                         shard.id(),
-                        queries.get(0).consistency(life.isPresent()),
+                        understood(queries.get(0).consistency(life.isPresent())),
                         timeoutMillis,
                         queries.stream().map(Query::bytes).toList(),
                         life),
                 queries.size(),
                 inFlight.bytes() - before);
+    }
+
+    /** An older node serves only shards whose revisions are their LSNs. */
+    private ReadConsistency understood(ReadConsistency consistency) {
+        return consistency instanceof ReadConsistency.After after
+                        && welcome.orElseThrow().protocol() < ClientRequest.Hello.REVISIONS
+                ? new ReadConsistency.Session(new Lsn(after.revision()))
+                : consistency;
     }
 
     void locate(ShardHandle shard) {

@@ -27,7 +27,10 @@ final class PendingQuery extends Query {
         if (answer instanceof ReadAnswer.Found found) {
             future.complete(found.result());
         } else if (answer instanceof ReadAnswer.Refused refused) {
-            future.completeExceptionally(exception(refused.reason(), refused.message()));
+            future.completeExceptionally(
+                    refused.owner().isPresent()
+                            ? new ReadUnavailableException(refused.reason(), refused.message(), refused.owner())
+                            : exception(refused.reason(), refused.message()));
         } else {
             throw new AssertionError("unhandled: " + answer);
         }

@@ -165,7 +165,7 @@ public interface ShardClient {
             throw new ReadUnavailableException(RejectReason.UNAVAILABLE, "the caller was interrupted while it waited");
         } catch (ExecutionException failure) {
             if (failure.getCause() instanceof ReadUnavailableException unavailable) {
-                throw new ReadUnavailableException(unavailable.reason(), unavailable.getMessage());
+                throw new ReadUnavailableException(unavailable.reason(), unavailable.getMessage(), unavailable.owner());
             }
             if (failure.getCause() instanceof IllegalArgumentException malformed) {
                 throw new IllegalArgumentException(malformed.getMessage(), malformed);

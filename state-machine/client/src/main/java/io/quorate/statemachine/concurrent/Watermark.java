@@ -66,7 +66,8 @@ public final class Watermark {
             if (waiters.isEmpty()) {
                 return;
             }
-            waiters.removeIf(waiter -> waiter.deadlineNanos() - nowNanos <= 0 && late.add(waiter));
+            waiters.removeIf(
+                    waiter -> waiter.future().isDone() || waiter.deadlineNanos() - nowNanos <= 0 && late.add(waiter));
         }
         late.forEach(waiter -> waiter.future()
                 .completeExceptionally(new TimeoutException("applied " + value + ", waited for " + waiter.value())));

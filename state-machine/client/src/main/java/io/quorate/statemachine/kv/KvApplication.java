@@ -82,10 +82,10 @@ public final class KvApplication implements Application {
 
     private static void write(Write write, LogEntry entry, boolean timed, StateTransaction transaction) {
         if (timed || write instanceof Delete) {
-            KvExpiry.update(write, entry, transaction.timers());
+            KvExpiry.update(write, entry, transaction);
         }
         if (write instanceof Put put) {
-            transaction.put(put.key(), KvRow.encode(entry.lsn().value(), put.value()));
+            transaction.put(put.key(), KvRow.encode(transaction.revisionOf(entry), put.value()));
         } else if (write instanceof Delete delete) {
             transaction.delete(delete.key());
         } else {

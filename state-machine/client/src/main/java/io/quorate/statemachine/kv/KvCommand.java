@@ -143,7 +143,7 @@ public sealed interface KvCommand {
             return when(new KvCondition.ValueIs(key, value));
         }
 
-        /** Only if the key was written last at this version, which is the LSN of that entry. */
+        /** Only if the key was written last at this version, which is the revision of that entry. */
         public TransactionBuilder ifVersionIs(Bytes key, long version) {
             return when(new KvCondition.VersionIs(key, version));
         }

@@ -8,7 +8,7 @@ import java.util.Objects;
  *
  * @param key 1 to 65,535 bytes
  * @param value may be empty
- * @param version LSN of the command that wrote it, from 1; changes with every write, also of an equal value
+ * @param version revision of the command that wrote it, from 1; changes with every write, also of an equal value
  */
 public record KvEntry(Bytes key, Bytes value, long version) {
     public KvEntry {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.kv;
 
+import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.app.Timers;
 import io.quorate.wal.log.LogEntry;
 import java.time.Duration;
@@ -22,10 +23,11 @@ final class KvExpiry {
     }
 
     /** Schedules the expiry of a write that has a time to live, and otherwise cancels that of its key. */
-    static void update(KvCommand.Write write, LogEntry entry, Timers timers) {
+    static void update(KvCommand.Write write, LogEntry entry, ApplyContext context) {
+        Timers timers = context.timers();
         if (write instanceof KvCommand.Put put && put.ttl().isPresent()) {
             KvCommand expiry = KvCommand.transaction()
-                    .ifVersionIs(put.key(), entry.lsn().value())
+                    .ifVersionIs(put.key(), context.revisionOf(entry))
                     .delete(put.key())
                     .build();
             timers.schedule(put.key(), entry.timestampMillis() + put.ttl().get().toMillis(), expiry.encode());

@@ -4,7 +4,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.nio.ByteBuffer;
 
-/** The stored form of a value: u8 format 1, u64 version (LSN that wrote it), value. */
+/** The stored form of a value: u8 format 1, u64 version (the revision that wrote it), value. */
 final class KvRow {
     private static final int FORMAT = 1;
     private static final int HEADER_BYTES = 9;

@@ -158,18 +158,23 @@ record RoutedShard(Router router, Bytes key, Optional<IdempotencyKey> idempotenc
                     Optional<RejectReason> refusal = failure == null
                             ? request.refusal().apply(value)
                             : unavailable(failure).map(ReadUnavailableException::reason);
+                    if (refusal.equals(Optional.of(RejectReason.WRONG_SHARD))) {
+                        // No hand-over is to be waited for, but the route may have changed.
+                        return sendByAnother(request, route, answer, System.nanoTime());
+                    }
                     // certainly not logged, by a shard that may be handing its keys over
                     boolean handsOver = refusal.filter(
                                     reason -> reason == RejectReason.STANDBY || reason == RejectReason.UNKNOWN_SHARD)
                             .isPresent();
-                    return handsOver ? sendByAnother(request, route, answer) : answer;
+                    return handsOver ? sendByAnother(request, route, answer, request.deadlineNanos()) : answer;
                 })
                 .thenCompose(Function.identity());
     }
 
-    private <T> CompletableFuture<T> sendByAnother(Request<T> request, Known refused, CompletableFuture<T> refusal) {
+    private <T> CompletableFuture<T> sendByAnother(
+            Request<T> request, Known refused, CompletableFuture<T> refusal, long untilNanos) {
         return router.watch()
-                .another(refused.version(), request.bytes(), request.deadlineNanos())
+                .another(refused.version(), request.bytes(), untilNanos)
                 .thenCompose(now -> now.version() == refused.version() ? refusal : send(request, now));
     }
 }

@@ -4,10 +4,12 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.app.Timers;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * A transaction over a state and the batch that is being gathered for it: reads see the batch first. One entry's writes can be
@@ -22,6 +24,7 @@ public final class BatchTransaction implements StateTransaction {
     private final IntSupplier applyVersion;
     private final List<Undo> undo = new ArrayList<>();
     private Timers timers = StateTransaction.super.timers();
+    private ToLongFunction<LogEntry> revisions = StateTransaction.super::revisionOf;
 
     /** Ranges in which the batch has a change for every key of the base. Only an exclusive transaction can keep them between scans. */
     private Optional<KeyGaps> changedRanges = Optional.empty();
@@ -58,6 +61,16 @@ public final class BatchTransaction implements StateTransaction {
     @Override
     public Timers timers() {
         return timers;
+    }
+
+    /** Sets what {@link #revisionOf} returns. */
+    public void useRevisions(ToLongFunction<LogEntry> ofShard) {
+        revisions = ofShard;
+    }
+
+    @Override
+    public long revisionOf(LogEntry entry) {
+        return revisions.applyAsLong(entry);
     }
 
     /** Keeps what was written so far: a later {@link #rollback} goes back to here. */

@@ -35,6 +35,9 @@ public sealed interface ClientRequest {
         /** The first version in which a record may have a fence. */
         public static final int FENCES = 5;
 
+        /** The first version that knows revisions, and the reject reason {@code WRONG_SHARD}. */
+        public static final int REVISIONS = 6;
+
         public Hello {
             if (protocol < 1 || protocol > 0xffff) {
                 throw new IllegalArgumentException("protocol " + protocol + " is not within 1 to 65535");

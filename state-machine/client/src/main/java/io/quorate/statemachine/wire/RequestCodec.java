@@ -28,7 +28,7 @@ import java.util.UUID;
  * frame    u8 type, then
  * hello    u16 protocol, 16 cluster (nil for any)
  * appends  u64 first id, text shard, 16 life (nil for any), u8 concern, u32 n, u32 timeout ms, u32 records, u32 bytes of records
- * queries  u64 first id, text shard, u8 consistency, u64 nanoseconds or LSN, u32 timeout ms, u32 queries,
+ * queries  u64 first id, text shard, u8 consistency, u64 nanoseconds, LSN or revision, u32 timeout ms, u32 queries,
  *          then u32 length and bytes each
  * bound    16 life, then as queries (protocol 2)
  * locate   u64 id, text shard
@@ -60,6 +60,7 @@ public final class RequestCodec {
     private static final int BOUNDED = 1;
     private static final int SESSION = 2;
     private static final int EVENTUAL = 3;
+    private static final int AFTER = 4;
 
     private RequestCodec() {}
 
@@ -138,6 +139,8 @@ public final class RequestCodec {
             out.u8(SESSION).u64(session.atLeast().value());
         } else if (consistency instanceof ReadConsistency.Eventual) {
             out.u8(EVENTUAL).u64(0);
+        } else if (consistency instanceof ReadConsistency.After after) {
+            out.u8(AFTER).u64(after.revision());
         } else {
             throw new AssertionError("unhandled: " + consistency);
         }
@@ -280,7 +283,7 @@ public final class RequestCodec {
     private static ReadConsistency decodeConsistency(Decoder in) {
         int code = in.u8();
         long argument = in.u64();
-        if (argument != 0 && code != BOUNDED && code != SESSION) {
+        if (argument != 0 && code != BOUNDED && code != SESSION && code != AFTER) {
             throw new CorruptFormatException("read consistency " + code + " with argument " + argument);
         }
         switch (code) {
@@ -290,6 +293,8 @@ public final class RequestCodec {
                 return new ReadConsistency.BoundedStaleness(Duration.ofNanos(argument));
             case SESSION:
                 return new ReadConsistency.Session(new Lsn(argument));
+            case AFTER:
+                return new ReadConsistency.After(argument);
             case EVENTUAL:
                 return ReadConsistency.EVENTUAL;
             default:

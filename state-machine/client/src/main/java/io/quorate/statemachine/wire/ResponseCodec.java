@@ -15,6 +15,7 @@ import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.ApplyResult;
@@ -38,13 +39,15 @@ import java.util.UUID;
  * committed      u64 first id, u32 count, u64 first LSN, u8 refused, u32 length, result
  * short          u64 id, u64 LSN, u8 refused, u32 length, result, u16 count, text missing voter each
  * durable        u64 first id, u32 count, u64 epoch, u64 index
- * rejected       u64 first id, u32 count, u8 reason, text message, u8 hint follows, [u64 epoch, text peer, text address]
+ * rejected       u64 first id, u32 count, u8 reason, text message, u8 hint follows, [u64 epoch, text peer, text address];
+ *                for the reason WRONG_SHARD then u8 owner follows, [text shard] (protocol 6)
  * indeterminate  u64 first id, u32 count, text message
  * results        u64 first id, u64 LSN applied, u32 count, then u32 length and bytes each
  * location       u64 id, text self (empty for none), [16 life,] text leader (empty for none), u64 epoch, u64 LSN applied, u16 peers, then text id,
  *                text address, u8 role each
  * multi-master   as location (protocol 2)
  * generation     u64 generation of the metadata, u64 of the shard, then a location or multi-master frame (protocol 4)
+ * revision       u64 revision less LSN, then a committed, short or results frame (protocol 6)
  * pong           u64 id
  * </pre>
  */
@@ -60,6 +63,7 @@ public final class ResponseCodec {
     private static final int PONG = 9;
     private static final int MULTI_MASTER = 10;
     private static final int GENERATION = 11;
+    private static final int REVISION = 12;
 
     private static final Role[] ROLES = {Role.VOTER, Role.WITNESS, Role.OBSERVER};
 
@@ -75,6 +79,9 @@ public final class ResponseCodec {
     }
 
     private static void encode(ServerResponse response, Encoder out) {
+        if (response.revisionOffset() != 0) {
+            out.u8(REVISION).u64(response.revisionOffset());
+        }
         if (response instanceof CommittedRun run) {
             out.u8(COMMITTED)
                     .u64(run.firstId())
@@ -120,6 +127,9 @@ public final class ResponseCodec {
             LeaderHint hint = run.hint().get();
             out.u64(hint.epoch()).text16(hint.peer().toString()).text16(hint.address());
         }
+        if (run.reason() == RejectReason.WRONG_SHARD) {
+            out.optional(run.owner(), (to, owner) -> to.text16(owner.value()));
+        }
     }
 
     private static void encodeLocation(Location location, Encoder out) {
@@ -155,18 +165,16 @@ public final class ResponseCodec {
     private static ServerResponse decode(Decoder in) {
         int type = in.u8();
         switch (type) {
-            case COMMITTED:
-                return new CommittedRun(in.u64(), in.i32(), new Lsn(in.u64()), decodeResult(in));
-            case RESULTS:
-                return new ResultRun(in.u64(), new Lsn(in.u64()), in.repeat(in.i32(), Decoder::bytes32));
+            case COMMITTED, RESULTS, SHORT:
+                return decodeAtLsn(in, 0, type);
+            case REVISION:
+                return decodeAtLsn(in, in.u64(), in.u8());
             case DURABLE:
                 return new DurableRun(in.u64(), in.i32(), in.u64(), in.u64());
             case REJECTED:
-                return new RejectedRun(in.u64(), in.i32(), RejectReason.ofCode(in.u8()), in.text16(), decodeHint(in));
+                return decodeRejected(in, in.u64(), in.i32(), RejectReason.ofCode(in.u8()));
             case INDETERMINATE:
                 return new IndeterminateRun(in.u64(), in.i32(), in.text16());
-            case SHORT:
-                return new CommittedShort(in.u64(), new Lsn(in.u64()), decodeResult(in), decodeMissing(in));
             case LOCATION:
                 return decodeLocation(in, Ordering.TOTAL);
             case MULTI_MASTER:
@@ -181,6 +189,27 @@ public final class ResponseCodec {
             default:
                 throw new CorruptFormatException("response of unknown type " + type);
         }
+    }
+
+    private static ServerResponse decodeAtLsn(Decoder in, long offset, int type) {
+        return switch (type) {
+            case COMMITTED -> new CommittedRun(in.u64(), in.i32(), new Lsn(in.u64()), decodeResult(in), offset);
+            case RESULTS -> new ResultRun(in.u64(), new Lsn(in.u64()), in.repeat(in.i32(), Decoder::bytes32), offset);
+            case SHORT -> new CommittedShort(in.u64(), new Lsn(in.u64()), decodeResult(in), decodeMissing(in), offset);
+            default -> throw new CorruptFormatException("a revision is followed by a response of type " + type);
+        };
+    }
+
+    private static RejectedRun decodeRejected(Decoder in, long firstId, int count, RejectReason reason) {
+        return new RejectedRun(
+                firstId,
+                count,
+                reason,
+                in.text16(),
+                decodeHint(in),
+                reason == RejectReason.WRONG_SHARD
+                        ? in.optional(owner -> new ShardId(owner.text16()))
+                        : Optional.empty());
     }
 
     private static ApplyResult decodeResult(Decoder in) {

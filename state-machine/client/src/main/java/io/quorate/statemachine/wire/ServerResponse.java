@@ -4,6 +4,7 @@ import io.quorate.statemachine.authority.GenerationFloor;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -39,8 +40,18 @@ public sealed interface ServerResponse {
         }
     }
 
+    /** Returns the revision less the LSN, for an answer that names one; 0 before protocol 6. */
+    default long revisionOffset() {
+        return 0;
+    }
+
     /** Appends that were committed with equal results at consecutive LSNs. */
-    record CommittedRun(long firstId, int count, Lsn firstLsn, ApplyResult result) implements ServerResponse {
+    record CommittedRun(long firstId, int count, Lsn firstLsn, ApplyResult result, long revisionOffset)
+            implements ServerResponse {
+        public CommittedRun(long firstId, int count, Lsn firstLsn, ApplyResult result) {
+            this(firstId, count, firstLsn, result, 0);
+        }
+
         public CommittedRun {
             checkRun(firstId, count);
             Objects.requireNonNull(result, "result");
@@ -51,7 +62,12 @@ public sealed interface ServerResponse {
     }
 
     /** An append that was committed, but whose concern was not met in time by the voters named. */
-    record CommittedShort(long id, Lsn lsn, ApplyResult result, Set<String> missing) implements ServerResponse {
+    record CommittedShort(long id, Lsn lsn, ApplyResult result, Set<String> missing, long revisionOffset)
+            implements ServerResponse {
+        public CommittedShort(long id, Lsn lsn, ApplyResult result, Set<String> missing) {
+            this(id, lsn, result, missing, 0);
+        }
+
         public CommittedShort {
             checkRun(id, 1);
             Objects.requireNonNull(result, "result");
@@ -70,8 +86,18 @@ public sealed interface ServerResponse {
     }
 
     /** Appends or reads that were refused alike: this attempt had no effect and never will. */
-    record RejectedRun(long firstId, int count, RejectReason reason, String message, Optional<LeaderHint> hint)
+    record RejectedRun(
+            long firstId,
+            int count,
+            RejectReason reason,
+            String message,
+            Optional<LeaderHint> hint,
+            Optional<ShardId> owner)
             implements ServerResponse {
+        public RejectedRun(long firstId, int count, RejectReason reason, String message, Optional<LeaderHint> hint) {
+            this(firstId, count, reason, message, hint, Optional.empty());
+        }
+
         public RejectedRun {
             checkRun(firstId, count);
             Objects.requireNonNull(reason, "reason");
@@ -89,7 +115,11 @@ public sealed interface ServerResponse {
     }
 
     /** Answers to queries with consecutive ids, from states that had reached an LSN. */
-    record ResultRun(long firstId, Lsn applied, List<Bytes> values) implements ServerResponse {
+    record ResultRun(long firstId, Lsn applied, List<Bytes> values, long revisionOffset) implements ServerResponse {
+        public ResultRun(long firstId, Lsn applied, List<Bytes> values) {
+            this(firstId, applied, values, 0);
+        }
+
         public ResultRun {
             checkRun(firstId, values.size());
             Objects.requireNonNull(applied, "applied");

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How far a watcher has read. LSNs repeat in a shard that is created again, restored or recovered, so it also names the consensus group.
- * Its text is the LSN, a dot and the group.
+ * How far a watcher has read. It counts in revisions, which are LSNs until the shard is restored, recovered or promoted. They repeat in
+ * a shard that is created again, so it also names the consensus group. Its text is the revision, a dot and the group.
  */
 public record ChangePosition(UUID group, Lsn lsn) implements Comparable<ChangePosition> {
     private static final Pattern TEXT =

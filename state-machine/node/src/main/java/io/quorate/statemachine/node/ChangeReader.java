@@ -6,9 +6,12 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ops.TailOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.ship.OwnedKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,13 +21,14 @@ import java.util.Optional;
  * from the leader for the admin's timeout. Thread-safe and blocking.
  */
 public final class ChangeReader {
-    /** The entries up to a position, which may be later than the last of them. */
+    /** The entries up to a position, which may be later than the last of them. Each has its revision in place of its LSN. */
     public record Page(List<LogEntry> entries, ChangePosition end) {}
 
     private final ClusterCalls calls;
     private final ShardDescriptor shard;
     private final Optional<String> slot;
     private volatile Optional<String> source = Optional.empty();
+    private volatile Optional<Bytes> ownedKeys = Optional.empty();
 
     /** @param slot a slot that must stay active; this reader confirms nothing to it */
     public ChangeReader(ClusterAdmin admin, ShardDescriptor shard, Optional<String> slot) {
@@ -48,6 +52,21 @@ public final class ChangeReader {
     public Page after(ChangePosition position, Duration wait) {
         return read(
                 new LogOps.Watch(shard.shard(), Optional.of(position.group()), position.lsn(), slot, wait.toMillis()));
+    }
+
+    /**
+     * Checks a watcher's prefix against what the last page said.
+     *
+     * @throws ReadUnavailableException {@code WRONG_SHARD} if all keys with the prefix belong to other shards
+     */
+    public void requireOwned(Bytes prefix) {
+        ownedKeys
+                .map(OwnedKeys::decode)
+                .flatMap(keys -> keys.otherOwnerOfPrefix(prefix))
+                .map(OwnedKeys::refusal)
+                .ifPresent(refusal -> {
+                    throw new ReadUnavailableException(refusal.reason(), refusal.message(), refusal.owner());
+                });
     }
 
     private Page read(LogOps.Watch request) {
@@ -99,6 +118,7 @@ public final class ChangeReader {
         LogOps.Changes changes =
                 calls.call(address, LogOps.CHANGES, request, ClusterCalls.STEP.plusMillis(request.waitMillis()));
         source = Optional.of(address);
+        ownedKeys = changes.ownedKeys();
         LogSlice slice = TailOperations.read(changes.effective());
         return new Page(
                 slice.entries(),

@@ -15,6 +15,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.replica.KvOwnership;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -30,6 +31,7 @@ import io.quorate.topology.plan.Topology.Shard;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.stripe.TierPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -270,6 +272,7 @@ public final class ClusterTopology {
         List<ShardId> split = List.copyOf(moves.keySet());
         calls.onMetadata(ShardOps.CHANGE_ROUTE, new ShardOps.Reroute(name, true, last, to, split));
         List<ShardRecord> there = calls.shards(calls.deadline());
+        to.ifPresent(route -> checkOwned(name, route, last, there));
         moves.forEach((loser, gainers) -> {
             if (there.stream().anyMatch(record -> record.descriptor().shard().equals(loser))) {
                 checkNoTimers(loser, gainers);
@@ -278,6 +281,37 @@ public final class ClusterTopology {
         });
         if (forGood) {
             calls.onMetadata(ShardOps.CHANGE_ROUTE, new ShardOps.Reroute(name, false, last, to, split));
+        }
+    }
+
+    /** Refuses to send a half of a split the keys that it would reject. A shard that does not answer must not block the route. */
+    private void checkOwned(String name, Route route, Optional<Route> last, List<ShardRecord> there) {
+        Set<ShardId> gainers = last.map(before -> route.moves(before).keySet()).orElse(Set.copyOf(route.shards()));
+        there.stream()
+                .filter(record -> record.state() == ShardInfo.State.ACTIVE)
+                .map(ShardRecord::descriptor)
+                .filter(shard -> gainers.contains(shard.shard())
+                        && !shard.consensus().isMultiMaster()
+                        && KvOwnership.appliesTo(shard.application()))
+                .map(ShardDescriptor::shard)
+                .filter(shard -> !ownedKeys(shard).ownsAllOf(route, shard))
+                .findFirst()
+                .ifPresent(shard -> {
+                    throw new AdminException(
+                            "WRONG_SHARD",
+                            "route " + name + " would send shard " + shard + " keys that it has given to other shards;"
+                                    + " choose another shard, or first run 'quorate shards trim " + shard
+                                    + " --accept-all'");
+                });
+    }
+
+    private OwnedKeys ownedKeys(ShardId shard) {
+        try {
+            long deadline = System.nanoTime() + ClusterCalls.STEP.toNanos();
+            return calls.onLeader(shard, HandOverOps.STATE, new LogOps.Of(shard), deadline)
+                    .keys();
+        } catch (AdminException unknown) {
+            return OwnedKeys.ALL;
         }
     }
 

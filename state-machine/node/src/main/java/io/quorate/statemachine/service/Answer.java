@@ -3,6 +3,7 @@ package io.quorate.statemachine.service;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.wire.ServerResponse;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.RejectReason;
 import java.util.Optional;
@@ -39,8 +40,18 @@ sealed interface Answer {
     }
 
     /** A request that was refused; by a shard, if there is one, whose leader is then told. */
-    record Refused(long id, int credit, Optional<HostedShard> shard, RejectReason reason, String message)
-            implements Answer {}
+    record Refused(
+            long id,
+            int credit,
+            Optional<HostedShard> shard,
+            RejectReason reason,
+            String message,
+            Optional<ShardId> owner)
+            implements Answer {
+        Refused(long id, int credit, Optional<HostedShard> shard, RejectReason reason, String message) {
+            this(id, credit, shard, reason, message, Optional.empty());
+        }
+    }
 
     /** An answer that is a frame already. */
     record Ready(long id, int credit, ServerResponse response) implements Answer {}

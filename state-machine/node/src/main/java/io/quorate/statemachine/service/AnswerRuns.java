@@ -61,7 +61,11 @@ final class AnswerRuns {
                     && next.message().equals(refused.message())) {
                 end++;
             }
-            responses.add(rejected(refused.id(), end - first, refused.shard(), refused.reason(), refused.message()));
+            responses.add(rejected(
+                    refused.id(),
+                    end - first,
+                    refused.shard(),
+                    new Rejected(refused.reason(), refused.message(), refused.owner())));
             return end;
         }
         if (answer instanceof Answer.Ready ready) {
@@ -95,6 +99,7 @@ final class AnswerRuns {
                     && a.missing().isEmpty()
                     && b.missing().isEmpty()
                     && b.lsn().value() - a.lsn().value() == distance
+                    && b.revision() - a.revision() == distance
                     && a.result().equals(b.result());
         }
         return first.equals(next);
@@ -103,15 +108,16 @@ final class AnswerRuns {
     private ServerResponse run(Answer.Appended first, int count) {
         AppendOutcome outcome = first.outcome();
         if (outcome instanceof Committed committed) {
+            long offset = committed.revision() - committed.lsn().value();
             return committed.missing().isEmpty()
-                    ? new CommittedRun(first.id(), count, committed.lsn(), committed.result())
-                    : new CommittedShort(first.id(), committed.lsn(), committed.result(), committed.missing());
+                    ? new CommittedRun(first.id(), count, committed.lsn(), committed.result(), offset)
+                    : new CommittedShort(first.id(), committed.lsn(), committed.result(), committed.missing(), offset);
         }
         if (outcome instanceof LeaderDurable durable) {
             return new DurableRun(first.id(), count, durable.epoch(), durable.index());
         }
         if (outcome instanceof Rejected rejected) {
-            return rejected(first.id(), count, Optional.of(first.shard()), rejected.reason(), rejected.message());
+            return rejected(first.id(), count, Optional.of(first.shard()), rejected);
         }
         if (outcome instanceof Indeterminate indeterminate) {
             return new IndeterminateRun(first.id(), count, indeterminate.message());
@@ -126,20 +132,22 @@ final class AnswerRuns {
         while (end < answers.size()
                 && follows(first, end)
                 && answers.get(end) instanceof Answer.Found next
-                && next.result().applied().equals(found.result().applied())) {
+                && next.result().applied().equals(found.result().applied())
+                && next.result().revision() == found.result().revision()) {
             values.add(next.result().value());
             end++;
         }
-        responses.add(new ResultRun(found.id(), found.result().applied(), values));
+        long offset = found.result().revision() - found.result().applied().value();
+        responses.add(new ResultRun(found.id(), found.result().applied(), values, offset));
         return end;
     }
 
-    private RejectedRun rejected(
-            long firstId, int count, Optional<HostedShard> shard, RejectReason reason, String message) {
+    private RejectedRun rejected(long firstId, int count, Optional<HostedShard> shard, Rejected rejected) {
+        RejectReason reason = rejected.reason();
         boolean elsewhere = reason == RejectReason.NOT_LEADER || reason == RejectReason.UNAVAILABLE;
         Optional<LeaderHint> hint =
                 elsewhere ? shard.flatMap(s -> hints.computeIfAbsent(s, AnswerRuns::hint)) : Optional.empty();
-        return new RejectedRun(firstId, count, reason, message, hint);
+        return new RejectedRun(firstId, count, reason, rejected.message(), hint, rejected.owner());
     }
 
     private static Optional<LeaderHint> hint(HostedShard shard) {

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /** Gives the requests of one stream to the shards; every request is answered exactly once. Called by one thread at a time. */
 final class RequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
-    private static final int PROTOCOL = Hello.FENCES;
+    private static final int PROTOCOL = Hello.REVISIONS;
     /** A query keeps its room even if its client has left. A client that is still waiting asks again. */
     private static final int MAX_QUERY_MILLIS = 60_000;
 
@@ -53,6 +53,9 @@ final class RequestHandler {
 
     private boolean knowsMultiMaster;
     private boolean knowsGenerations;
+
+    /** Read by the threads that answer. */
+    private volatile boolean knowsRevisions;
     /** The reason for a missing role. Older clients get one that they know and do not retry. */
     private RejectReason denied = RejectReason.INVALID;
 
@@ -64,7 +67,7 @@ final class RequestHandler {
     RequestHandler(ServedShards served, ResultRoom results, Optional<CallAccess> access, Consumer<Answer> answers) {
         this.access = access;
         this.served = served;
-        this.answers = answers;
+        this.answers = answer -> answers.accept(knowsRevisions ? answer : EarlierClients.readable(answer));
         this.results = results;
     }
 
@@ -128,6 +131,7 @@ final class RequestHandler {
                         + ", the request is for cluster " + wanted);
         knowsMultiMaster = hello.protocol() >= Hello.MULTI_MASTER;
         knowsGenerations = hello.protocol() >= Hello.GENERATIONS;
+        knowsRevisions = hello.protocol() >= Hello.REVISIONS;
         if (hello.protocol() >= Hello.ACCESS_CONTROL) {
             denied = RejectReason.PERMISSION_DENIED;
         }
@@ -370,7 +374,13 @@ final class RequestHandler {
 
         private void refuse(Throwable failure) {
             if (failure instanceof ReadUnavailableException unavailable) {
-                refuse(unavailable.reason(), String.valueOf(unavailable.getMessage()));
+                answers.accept(new Answer.Refused(
+                        id,
+                        credit,
+                        Optional.of(shard),
+                        unavailable.reason(),
+                        String.valueOf(unavailable.getMessage()),
+                        unavailable.owner()));
             } else if (failure instanceof IllegalArgumentException malformed) {
                 refuse(RejectReason.INVALID, String.valueOf(malformed.getMessage()));
             } else {

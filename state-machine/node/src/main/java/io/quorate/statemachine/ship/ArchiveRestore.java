@@ -260,8 +260,8 @@ public final class ArchiveRestore {
             List<LogEntry> rest =
                     shipped.entries().stream().takeWhile(until::admits).toList();
             if (!rest.isEmpty()) {
-                ShippedEntries shorter =
-                        new ShippedEntries(shipped.history(), shipped.before(), rest, shipped.skipped());
+                ShippedEntries shorter = new ShippedEntries(
+                        shipped.history(), shipped.before(), rest, shipped.skipped(), shipped.steps());
                 window.send(request(LogRecord.sessionless(EntryKind.SHIPPED, shorter.encode(Compression.NONE))));
             }
         }

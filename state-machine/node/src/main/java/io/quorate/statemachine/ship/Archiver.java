@@ -237,7 +237,11 @@ final class Archiver extends RetryingSender {
         for (LogEntry entry : entries) {
             if (entry.epoch() != epoch) {
                 epoch = entry.epoch();
-                date(archive, entry.lsn(), epoch, entry.timestampMillis());
+                date(
+                        archive,
+                        entry.lsn(),
+                        source.shard().shipping().numbering().termOf(entry),
+                        entry.timestampMillis());
             }
         }
     }

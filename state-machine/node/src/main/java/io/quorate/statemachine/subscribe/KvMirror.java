@@ -172,19 +172,20 @@ public final class KvMirror implements Subscriber {
 
     private void write(List<KvChange> changes, Lsn upTo) {
         KvClient current = from.keys().withConsistency(new ReadConsistency.Session(upTo));
-        Map<Bytes, CompletableFuture<Optional<KvEntry>>> now = new HashMap<>();
-        changes.forEach(change -> change.witnesses().forEach(key -> now.computeIfAbsent(key, current::getAsync)));
-        warnOfDoubts(changes, key -> now.get(key).join());
-        Set<Long> own =
-                from.writtenByUsers(versionsWanted(changes, key -> now.get(key).join()));
+        Map<Bytes, CompletableFuture<Optional<KvEntry>>> reads = new HashMap<>();
+        changes.forEach(change -> change.witnesses().forEach(key -> reads.computeIfAbsent(key, current::getAsync)));
+        Map<Bytes, KvEntry> present = from.withLsns(
+                reads.values().stream().flatMap(read -> read.join().stream()).toList());
+        Function<Bytes, Optional<KvEntry>> now = key -> Optional.ofNullable(present.get(key));
+        warnOfDoubts(changes, now);
+        Set<Long> own = from.writtenByUsers(versionsWanted(changes, now));
         Map<Bytes, Write> next = new LinkedHashMap<>();
         long bytes = 0;
         long last = 0;
         for (KvChange change : changes) {
-            List<Write> writes =
-                    change.writes(key -> now.get(key).join(), entry -> own.contains(entry.version())).stream()
-                            .filter(filter::wants)
-                            .toList();
+            List<Write> writes = change.writes(now, entry -> own.contains(entry.version())).stream()
+                    .filter(filter::wants)
+                    .toList();
             for (List<Write> part : parts(writes)) {
                 if (bytes > 0 && bytes + bytesOf(part) > MOST_BYTES) {
                     commitWhatFits(next.values(), last, at(new Lsn(change.lsn() - 1)));
@@ -221,7 +222,7 @@ public final class KvMirror implements Subscriber {
             if (from.keys()
                     .withConsistency(ReadConsistency.LINEARIZABLE)
                     .get(key)
-                    .filter(entry -> entry.version() == lsn)
+                    .filter(entry -> from.withLsns(List.of(entry)).get(key).version() == lsn)
                     .isPresent()) {
                 throw new IllegalStateException(
                         "key " + key.utf8()

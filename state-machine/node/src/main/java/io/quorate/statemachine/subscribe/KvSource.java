@@ -1,12 +1,20 @@
 package io.quorate.statemachine.subscribe;
 
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.Numbering;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
@@ -23,6 +31,21 @@ public record KvSource(ClusterAdmin cluster, ShardDescriptor shard, KvClient key
         Objects.requireNonNull(cluster, "cluster");
         Objects.requireNonNull(shard, "shard");
         Objects.requireNonNull(keys, "keys");
+    }
+
+    /** Returns the keys with the LSNs that wrote them in place of their versions. Blocking. */
+    Map<Bytes, KvEntry> withLsns(List<KvEntry> entries) {
+        Numbering numbering = entries.stream().map(KvEntry::version).anyMatch(Numbering::isRenumbered)
+                ? Numbering.decode(NodeModules.calls(cluster)
+                        .onLeader(LogOps.NUMBERING, new LogOps.Of(shard.shard()))
+                        .numbering())
+                : Numbering.FIRST;
+        Map<Bytes, KvEntry> found = new HashMap<>();
+        for (KvEntry entry : entries) {
+            long lsn = numbering.lsnOf(entry.version()).map(Lsn::value).orElse(entry.version());
+            found.put(entry.key(), new KvEntry(entry.key(), entry.value(), lsn));
+        }
+        return found;
     }
 
     /** Those of these entries of which the log shows that no mirror wrote them. Blocking. */

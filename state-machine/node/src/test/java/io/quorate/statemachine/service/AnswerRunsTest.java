@@ -3,15 +3,20 @@ package io.quorate.statemachine.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.wire.ResponseCodec;
 import io.quorate.statemachine.wire.ServerResponse;
 import io.quorate.statemachine.wire.ServerResponse.IndeterminateRun;
 import io.quorate.statemachine.wire.ServerResponse.RejectedRun;
 import io.quorate.statemachine.wire.ServerResponse.ResultRun;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class AnswerRunsTest {
@@ -30,6 +35,27 @@ class AnswerRunsTest {
                         new ResultRun(1, new Lsn(7), List.of(Bytes.utf8("v1"), Bytes.utf8("v2"))),
                         new ResultRun(4, new Lsn(7), List.of(Bytes.utf8("v4"))),
                         new ResultRun(5, new Lsn(8), List.of(Bytes.utf8("v5"))));
+    }
+
+    @Test
+    void revisionsAndOwnersCrossTheWireButNotToEarlierClients() {
+        Lsn lsn = new Lsn(7);
+        Optional<ShardId> owner = Optional.of(new ShardId("other"));
+        List<Answer> answers = List.of(
+                new Answer.Found(1, 1, new QueryResult(lsn, Bytes.EMPTY, 107)),
+                new Answer.Appended(2, 1, null, new Committed(lsn, ApplyResult.OK)),
+                new Answer.Appended(3, 1, null, new Committed(lsn.next(), ApplyResult.OK, Set.of(), 108)),
+                new Answer.Appended(4, 1, null, new Committed(lsn, ApplyResult.OK, Set.of("n2"), 107)),
+                new Answer.Refused(5, 1, Optional.empty(), RejectReason.WRONG_SHARD, "elsewhere", owner));
+
+        List<ServerResponse> sent = AnswerRuns.fold(answers);
+        assertThat(ResponseCodec.decode(ResponseCodec.encode(sent).joined())).isEqualTo(sent);
+        assertThat(sent).extracting(ServerResponse::revisionOffset).containsExactly(100L, 0L, 100L, 100L, 0L);
+        assertThat(((RejectedRun) sent.get(4)).owner()).isEqualTo(owner);
+        assertThat(AnswerRuns.fold(
+                        answers.stream().map(EarlierClients::readable).toList()))
+                .allMatch(response -> response.revisionOffset() == 0)
+                .endsWith(new RejectedRun(5, 1, RejectReason.WRONG_IDENTITY, "elsewhere", Optional.empty()));
     }
 
     @Test

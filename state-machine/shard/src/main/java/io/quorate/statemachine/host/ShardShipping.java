@@ -11,7 +11,10 @@ import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.segment.SealedSegment;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.Inheritance;
+import io.quorate.wal.ship.KeysCommand;
 import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.Numbering;
+import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
@@ -100,6 +103,21 @@ public interface ShardShipping {
     /** Promotes a standby in a switchover or a split. It needs feature level 9. */
     default CompletableFuture<AppendOutcome> inherit(Inheritance inheritance, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot inherit");
+    }
+
+    /** Returns the revisions and epochs of the entries applied here. */
+    default Numbering numbering() {
+        return Numbering.FIRST;
+    }
+
+    /** Returns the keys that splits have left to the shard. */
+    default OwnedKeys ownedKeys() {
+        return OwnedKeys.ALL;
+    }
+
+    /** On the leader, changes which keys the shard keeps. */
+    default CompletableFuture<AppendOutcome> changeKeys(KeysCommand command, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot change its keys");
     }
 
     /** Returns the pending timers, which a successor inherits. */

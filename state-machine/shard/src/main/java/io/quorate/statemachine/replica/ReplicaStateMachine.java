@@ -22,9 +22,12 @@ import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog;
+import io.quorate.wal.ship.Numbering;
+import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.slot.Slot;
 import io.quorate.wal.slot.SlotNeed;
 import io.quorate.wal.stripe.StripedObjects;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,6 +72,11 @@ public final class ReplicaStateMachine {
     private StoredOutcomes entryOutcomes;
     private StoredTimers timers;
     private StoredAnswers answers;
+    private StoredOwnedKeys keys;
+
+    /** Set before the store has the entries that it numbers. */
+    private volatile Numbering numbering;
+
     private BiConsumer<LogEntry, ApplyResult> results = (entry, result) -> {};
     private Optional<StoredChain> chain = Optional.empty();
 
@@ -115,6 +123,9 @@ public final class ReplicaStateMachine {
         sequencer.checkTimersWith(timers::isPending);
         answers = new StoredAnswers(store, system);
         sequencer.checkKeysWith(record -> answers.admit(record, sequencer.clusterTimeMillis()));
+        keys = new StoredOwnedKeys(store, system, application);
+        sequencer.ownKeysWith(keys::objection, keys::apply);
+        numbering = system.numbering().get();
         begin();
     }
 
@@ -129,6 +140,8 @@ public final class ReplicaStateMachine {
         timers.begin(batch);
         answers.begin(batch);
         transaction.useTimers(timers);
+        transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
+        keys.begin(batch, transaction);
     }
 
     /** Reports each of the application's entries before the store has it. After a failure, an entry may be reported again. */
@@ -143,6 +156,16 @@ public final class ReplicaStateMachine {
     /** Returns what the idempotency keys and their results count towards their limit. */
     public long idempotencyBytes() {
         return answers.bytes();
+    }
+
+    /** Returns the keys that the shard owns after the last batch applied. */
+    public OwnedKeys ownedKeys() {
+        return keys.owned();
+    }
+
+    /** Returns the numbering of all entries in the store. Any thread may call this. */
+    public Numbering numbering() {
+        return numbering;
     }
 
     public RecentOutcomes recentOutcomes() {
@@ -298,6 +321,7 @@ public final class ReplicaStateMachine {
 
     private void placed(LogEntry entry) {
         timers.placed(entry);
+        keys.placed(entry);
         if (entry.kind() != EntryKind.USER) {
             StoredArchiveMark.update(entry, system, store, batch);
         }
@@ -405,6 +429,7 @@ public final class ReplicaStateMachine {
         StoredSystem.drain(system, batch);
         entryOutcomes.drain(position.lsn(), system.slots().need(), batch);
         chain.ifPresent(kept -> kept.drain(position.index(), batch));
+        numbering = system.numbering().get();
         store.write(batch, position);
         recentOutcomes.appliedUpTo(position.lsn());
         journal.committed(List.copyOf(journaled), position.lsn(), system.need());
@@ -414,9 +439,14 @@ public final class ReplicaStateMachine {
     /**
      * Makes the store the first state of the group that continues this log after a lost majority, at that group's first term and index.
      * Nothing may be applied with this object afterwards.
+     *
+     * @param now the wall clock, at which revisions and epochs continue; empty to let them repeat
      */
-    public void continueIn(UUID group, long term, long index) {
+    public void continueIn(UUID group, long term, long index, Optional<Instant> now) {
         commit();
+        if (now.isPresent() && !isStandby() && versions().featureLevel() >= VersionSupport.OWNERSHIP) {
+            system.numbering().set(system.numbering().get().begin(position.lsn(), Numbering.Stamp.at(now.get(), true)));
+        }
         system.followed().recovered(group, position.lsn());
         system.slots().invalidateAll();
         StoredSystem.drain(system, batch);

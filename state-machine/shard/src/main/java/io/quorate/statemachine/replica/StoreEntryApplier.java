@@ -46,6 +46,7 @@ public final class StoreEntryApplier implements EntryApplier {
     private final SystemState system;
     private final StoredTimers timers;
     private final StoredAnswers answers;
+    private final StoredOwnedKeys keys;
     private final BatchSequencer sequencer;
     private Position position;
     private Throwable failure;
@@ -71,6 +72,8 @@ public final class StoreEntryApplier implements EntryApplier {
         this.timers = new StoredTimers(store, system);
         this.answers = new StoredAnswers(store, system);
         this.sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
+        this.keys = new StoredOwnedKeys(store, system, application);
+        sequencer.ownKeysWith(keys::objection, keys::apply);
     }
 
     private static LsnGate openGate(StateStore store) {
@@ -116,10 +119,13 @@ public final class StoreEntryApplier implements EntryApplier {
         timers.begin(batch);
         answers.begin(batch);
         transaction.useTimers(timers);
+        transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
+        keys.begin(batch, transaction);
         List<ApplyResult> results = new ArrayList<>(fresh.size());
         for (LogEntry entry : fresh) {
             results.add(sequencer.replay(entry, user -> applyUser(user, transaction)));
             timers.placed(entry);
+            keys.placed(entry);
             gate.enter(entry);
         }
         StoredSessions.drain(sessions, batch);

@@ -1,8 +1,10 @@
 package io.quorate.statemachine.client.core;
 
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.RejectReason;
 import java.util.Objects;
+import java.util.Optional;
 
 /** How a read ended. */
 public sealed interface ReadAnswer {
@@ -14,7 +16,11 @@ public sealed interface ReadAnswer {
     }
 
     /** It could not be served. */
-    record Refused(RejectReason reason, String message) implements ReadAnswer {
+    record Refused(RejectReason reason, String message, Optional<ShardId> owner) implements ReadAnswer {
+        public Refused(RejectReason reason, String message) {
+            this(reason, message, Optional.empty());
+        }
+
         public Refused {
             Objects.requireNonNull(reason, "reason");
             Objects.requireNonNull(message, "message");

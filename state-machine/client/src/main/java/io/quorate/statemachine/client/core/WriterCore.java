@@ -204,6 +204,7 @@ final class WriterCore {
                     ALREADY_ACKNOWLEDGED,
                     STANDBY,
                     PERMISSION_DENIED,
+                    WRONG_SHARD,
                     IDEMPOTENCY_KEY_REUSED,
                     TOO_MANY_IDEMPOTENCY_KEYS -> {
                 finish(append, rejected);

@@ -302,7 +302,8 @@ public final class KvClient {
         if (MergeAnswers.isMergeResult(committed.result().value())) {
             return MergeAnswers.written(committed, concern.orElse(WriteConcern.ONE));
         }
-        return new KvWritten(Optional.of(committed.lsn()), committed.missing());
+        return new KvWritten(
+                Optional.of(committed.lsn()), committed.missing(), Optional.empty(), Optional.of(committed.revision()));
     }
 
     private static KvDecision decided(AppendOutcome outcome) {
@@ -311,7 +312,8 @@ public final class KvClient {
         return new KvDecision(
                 committed.lsn(),
                 result instanceof KvResult.Failed failed ? Optional.of(failed) : Optional.empty(),
-                committed.missing());
+                committed.missing(),
+                committed.revision());
     }
 
     static Committed committed(AppendOutcome outcome) {

@@ -12,12 +12,25 @@ import java.util.Set;
  * @param lsn at which it was decided
  * @param failure the first condition that did not hold, with what its key held; empty if all did and everything was written
  * @param missing voters that a concern above MAJORITY waited for in vain; it is decided all the same
+ * @param version that of what it wrote, as {@link KvWritten#version}
  */
-public record KvDecision(Lsn lsn, Optional<KvResult.Failed> failure, Set<String> missing) {
+public record KvDecision(Lsn lsn, Optional<KvResult.Failed> failure, Set<String> missing, long version) {
+    /** A decision whose version is its LSN. */
+    public KvDecision(Lsn lsn, Optional<KvResult.Failed> failure, Set<String> missing) {
+        this(lsn, failure, missing, Objects.requireNonNull(lsn, "lsn").value());
+    }
+
     public KvDecision {
         Objects.requireNonNull(lsn, "lsn");
         Objects.requireNonNull(failure, "failure");
         missing = Set.copyOf(missing);
+    }
+
+    /** Returns the write, unless a condition failed. */
+    public Optional<KvWritten> written() {
+        return done()
+                ? Optional.of(new KvWritten(Optional.of(lsn), missing, Optional.empty(), Optional.of(version)))
+                : Optional.empty();
     }
 
     /** True if the conditions held and everything was written. */

@@ -7,12 +7,18 @@ import java.util.Set;
 /**
  * A write that happened.
  *
- * @param lsn its place in the log, which is the version of what it wrote; empty for concern ONE, where it may still be lost,
+ * @param lsn its place in the log; empty for concern ONE, where it may still be lost,
  *     and for a multi-master shard, which has no LSNs
  * @param missing voters that a concern above MAJORITY waited for in vain; the write is committed all the same
  * @param receipt present if the shard is multi-master
+ * @param version that of what it wrote, if it has an LSN. The two are equal until the shard is restored, recovered or promoted
  */
-public record KvWritten(Optional<Lsn> lsn, Set<String> missing, Optional<KvReceipt> receipt) {
+public record KvWritten(Optional<Lsn> lsn, Set<String> missing, Optional<KvReceipt> receipt, Optional<Long> version) {
+    /** A write whose version is its LSN. */
+    public KvWritten(Optional<Lsn> lsn, Set<String> missing, Optional<KvReceipt> receipt) {
+        this(lsn, missing, receipt, lsn.map(Lsn::value));
+    }
+
     /** A write to a shard that has a leader. */
     public KvWritten(Optional<Lsn> lsn, Set<String> missing) {
         this(lsn, missing, Optional.empty());

@@ -3,6 +3,7 @@ package io.quorate.statemachine.cluster.protocol;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.OwnedKeys;
 import java.util.Optional;
 
 /** The operations of a split and of a switchover. */
@@ -20,6 +21,11 @@ public final class HandOverOps {
     public static final AdminOperation<Inherit, AdminReplies.Logged> INHERIT =
             AdminOperation.change("handOver.inherit", Inherit.class, AdminReplies.Logged.class);
 
+    public static final AdminOperation<ChangeKeys, AdminReplies.Logged> CHANGE_KEYS =
+            AdminOperation.change("handOver.keys", ChangeKeys.class, AdminReplies.Logged.class);
+
+    public record ChangeKeys(ShardId shard, Bytes command) implements ShardRequest {}
+
     public record Stored(Optional<HandOverPlan> plan) {}
 
     public record Swap(ShardId shard, Optional<HandOverPlan> expected, Optional<HandOverPlan> next) {}
@@ -30,6 +36,7 @@ public final class HandOverOps {
      * @param replaced whether it knows of a successor that it does not follow
      * @param sealed whether its keys went to other shards permanently
      * @param obstacle why it can take no part in a hand-over; the text follows the shard's name
+     * @param ownedKeys absent if it owns all
      */
     public record LogState(
             long lsn,
@@ -41,7 +48,12 @@ public final class HandOverOps {
             int featureLevel,
             long timers,
             long timersDividedAtLsn,
-            Optional<String> obstacle) {
+            Optional<String> obstacle,
+            Optional<Bytes> ownedKeys) {
+        public OwnedKeys keys() {
+            return ownedKeys.map(OwnedKeys::decode).orElse(OwnedKeys.ALL);
+        }
+
         public LogHistory timelines() {
             return LogHistory.decode(history);
         }

@@ -36,6 +36,8 @@ public final class LogOps {
             read("log.outcomes", Range.class, Outcomes.class, Access.DATA);
     public static final AdminOperation<Watch, Changes> CHANGES =
             read("log.changes", Watch.class, Changes.class, Access.DATA);
+    public static final AdminOperation<Of, Numbers> NUMBERING =
+            read("log.numbering", Of.class, Numbers.class, Access.DATA);
     public static final AdminOperation<Of, Digest> DIGEST = read("digest", Of.class, Digest.class, Access.OPERATOR);
     public static final AdminOperation<Verify, Verifying> VERIFY =
             read("verify", Verify.class, Verifying.class, Access.OPERATOR);
@@ -92,11 +94,14 @@ public final class LogOps {
 
     public record Outcomes(Lsn knownFrom, List<Lsn> withoutEffect) {}
 
-    /** Without a group, it asks only where to begin: after what the slot has confirmed, or else at the end of the log. */
+    /** Without a group, it asks only where to begin: after what the slot has confirmed, or else at the end of the log. Here and in the reply, revisions take the place of LSNs. */
     public record Watch(ShardId shard, Optional<UUID> group, Lsn after, Optional<String> slot, long waitMillis)
             implements ShardRequest {}
 
-    public record Changes(UUID group, Slice effective) {}
+    /** @param ownedKeys those of a shard that owns only some ranges */
+    public record Changes(UUID group, Slice effective, Optional<Bytes> ownedKeys) {}
+
+    public record Numbers(Bytes numbering) {}
 
     public record Verify(ShardId shard, String id) {}
 

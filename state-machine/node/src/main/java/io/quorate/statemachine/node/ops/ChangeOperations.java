@@ -8,11 +8,12 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.Numbering;
+import io.quorate.wal.ship.OwnedKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletionException;
 
 /** Gives a watcher the entries that took effect. One replica checks the position, reads the log and looks up the outcomes. Blocking. */
@@ -23,20 +24,22 @@ final class ChangeOperations {
     private ChangeOperations() {}
 
     static LogOps.Changes answer(HostedShard shard, LogOps.Watch request) {
-        UUID group = shard.descriptor().groupId();
         boolean standby = shard.shipping().standing().standby();
-        boolean continues = request.group().equals(Optional.of(group))
-                && request.after().compareTo(shard.status().applied()) <= 0;
+        Lsn applied = shard.status().applied();
+        boolean continues = ownPosition(shard, request)
+                .filter(after -> after.compareTo(applied) <= 0)
+                .isPresent();
         if (!continues || request.waitMillis() == 0 && !standby) {
             Lsn end = confirmedEnd(shard);
             if (request.group().isEmpty()) {
                 Lsn start = slotPosition(shard, request).orElse(end);
-                return new LogOps.Changes(group, new LogOps.Slice(start.next(), List.of()));
+                return changes(shard, new LogOps.Slice(start.next(), List.of()));
             }
-            requireOwnPosition(request, group, end);
+            requireOwnPosition(shard, request, end);
         }
         slotPosition(shard, request);
-        Lsn from = request.after().next();
+        Lsn from =
+                ownPosition(shard, request).orElseThrow(() -> replaced(request)).next();
         if (request.waitMillis() > 0 && !standby) {
             // Waiting in the tail would take one of the few permits that standbys and archives need too.
             shard.readBarrier(
@@ -49,25 +52,56 @@ final class ChangeOperations {
                 new LogOps.Tail(request.shard(), from, Optional.empty(), 0, VersionSupport.FEATURE_LEVELS.newest());
         LogOps.Slice slice = TailOperations.tail(shard, tail, PAGE_BYTES);
         if (!slice.next().equals(from)) {
-            return new LogOps.Changes(group, effective(shard, request, slice));
+            return changes(shard, effective(shard, request, slice));
         }
         if (standby || request.waitMillis() > 0 && !shard.shipping().standing().standby()) {
             confirmedEnd(shard); // A replica that is cut off or demoted must not look like an idle one.
         }
-        return new LogOps.Changes(group, slice);
+        return changes(shard, slice);
     }
 
-    private static void requireOwnPosition(LogOps.Watch request, UUID group, Lsn end) {
-        if (!request.group().equals(Optional.of(group))) {
-            throw new AdminException(
-                    "SHARD_REPLACED",
-                    "the position is of another shard, or shard " + request.shard()
-                            + " was created again, restored or recovered since; watch without a position, and read the state again");
-        }
-        if (request.after().compareTo(end) > 0) {
+    /** Returns the numbering of the entries that the leader has applied. */
+    static LogOps.Numbers numbering(HostedShard shard) {
+        VersionOperations.checkLeads(shard);
+        return new LogOps.Numbers(shard.shipping().numbering().encode());
+    }
+
+    /** A cluster that is built again under its name gives a restored shard the same group, so positions count in revisions. */
+    private static LogOps.Changes changes(HostedShard shard, LogOps.Slice slice) {
+        Numbering numbering = shard.shipping().numbering();
+        List<LogOps.Entry> entries = slice.entries().stream()
+                .map(it -> new LogOps.Entry(
+                        new Lsn(numbering.revisionOf(it.lsn())), it.epoch(), it.timestampMillis(), it.record()))
+                .toList();
+        long last = numbering.revisionOf(new Lsn(slice.next().value() - 1));
+        return new LogOps.Changes(
+                shard.descriptor().groupId(),
+                new LogOps.Slice(new Lsn(last + 1), entries),
+                Optional.of(shard.shipping().ownedKeys())
+                        .filter(keys -> !keys.isAll() && keys.isByRanges())
+                        .map(OwnedKeys::encode));
+    }
+
+    /** Returns the LSN of the request's position; empty if that is of another history. */
+    private static Optional<Lsn> ownPosition(HostedShard shard, LogOps.Watch request) {
+        return request.group().filter(shard.descriptor().groupId()::equals).flatMap(group -> shard.shipping()
+                .numbering()
+                .lsnOf(request.after().value()));
+    }
+
+    private static AdminException replaced(LogOps.Watch request) {
+        return new AdminException(
+                "SHARD_REPLACED",
+                "the position is of another shard, or shard " + request.shard()
+                        + " was created again, restored or recovered since; watch without a position, and read the state again");
+    }
+
+    private static void requireOwnPosition(HostedShard shard, LogOps.Watch request, Lsn end) {
+        if (ownPosition(shard, request).orElseThrow(() -> replaced(request)).compareTo(end) > 0) {
             throw new AdminException(
                     "POSITION_GONE",
-                    "the position is at LSN " + request.after() + ", but shard " + request.shard() + " ends at " + end);
+                    "the position is at " + request.after() + ", but shard " + request.shard() + " ends at "
+                            + shard.shipping().numbering().revisionOf(end));
         }
     }
 

@@ -6,12 +6,15 @@ import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.Inheritance;
+import io.quorate.wal.ship.KeysCommand;
+import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.stripe.UserFiles;
 import java.time.Duration;
@@ -49,7 +52,25 @@ final class HandOverOperations {
                 status.versions().featureLevel(),
                 timers.pending(),
                 timers.dividedAtLsn(),
-                obstacle);
+                obstacle,
+                Optional.of(shard.shipping().ownedKeys())
+                        .filter(keys -> !keys.isAll())
+                        .map(OwnedKeys::encode));
+    }
+
+    static AdminReplies.Logged changeKeys(HostedShard shard, HandOverOps.ChangeKeys request, Duration timeout) {
+        KeysCommand command;
+        try {
+            command = KeysCommand.decode(request.command());
+        } catch (CorruptFormatException e) {
+            throw new AdminException("INVALID", e.getMessage(), e);
+        }
+        VersionOperations.checkLeads(shard);
+        if (shard.descriptor().shard().equals(ShardId.METADATA)) {
+            throw new AdminException("REFUSED", "shard meta is the cluster's own, and keeps all its keys");
+        }
+        AppendOutcome outcome = shard.shipping().changeKeys(command, timeout).join();
+        return new AdminReplies.Logged(new Lsn(VersionOperations.committed(outcome, "the shard's keys were changed")));
     }
 
     static AdminReplies.Logged inherit(HostedShard shard, HandOverOps.Inherit request, Duration timeout) {

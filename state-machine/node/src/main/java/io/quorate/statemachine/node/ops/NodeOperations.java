@@ -197,6 +197,7 @@ public final class NodeOperations implements AdminHandler {
         serve(LogOps.TAIL, request -> TailOperations.tail(shard(request), request));
         serve(LogOps.OUTCOMES, request -> OutcomeOperations.answer(shard(request), request));
         serve(LogOps.CHANGES, request -> ChangeOperations.answer(shard(request), request));
+        serve(LogOps.NUMBERING, request -> ChangeOperations.numbering(shard(request)));
         serve(LogOps.VERSIONS, request -> VersionOperations.survey(shard(request)));
         onShard(LogOps.RAISE, VersionOperations::raise);
         serve(LogOps.SLOTS, request -> new LogOps.Slots(SlotOperations.list(shard(request))));
@@ -207,6 +208,7 @@ public final class NodeOperations implements AdminHandler {
         onShard(LogOps.DEMOTE, StandbyOperations::demote);
         onShard(HandOverOps.STATE, (shard, request, timeout) -> HandOverOperations.state(shard, timeout));
         onShard(HandOverOps.INHERIT, HandOverOperations::inherit);
+        onShard(HandOverOps.CHANGE_KEYS, HandOverOperations::changeKeys);
         serve(LogOps.FORK, request -> ForkOperations.answer(shard(request), shippers));
         SnapshotOperations snapshots = new SnapshotOperations();
         onShard(LogOps.BEGIN_SNAPSHOT, (shard, request, timeout) -> snapshots.begin(shard, timeout));

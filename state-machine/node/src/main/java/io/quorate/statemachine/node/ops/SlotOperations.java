@@ -9,10 +9,12 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.slot.Slot;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
@@ -73,7 +75,7 @@ public final class SlotOperations {
         SlotCommand command = DescriptorJson.parse(() -> new SlotCommand(
                 Operation.valueOf(request.operation().toUpperCase(Locale.ROOT)),
                 request.slot(),
-                request.lsn(),
+                lsnOf(shard, request.lsn()),
                 request.maxBytes(),
                 target(request.target()),
                 request.awaited()));
@@ -82,6 +84,20 @@ public final class SlotOperations {
                 ? logged.lsn().value()
                 : VersionOperations.committed(outcome, "the slot was changed");
         return new Logged(new Lsn(lsn));
+    }
+
+    /** A watcher confirms the version of a change, which is a revision. */
+    private static Lsn lsnOf(HostedShard shard, Lsn given) {
+        if (!Numbering.isRenumbered(given.value())) {
+            return given;
+        }
+        return shard.shipping()
+                .numbering()
+                .lsnOf(given.value())
+                .orElseThrow(() -> new AdminException(
+                        "REFUSED",
+                        "version " + given + " is not of the history of shard "
+                                + shard.descriptor().shard()));
     }
 
     /** The log refuses a repeated creation that names its first entry, even if the slot is exactly as asked. */

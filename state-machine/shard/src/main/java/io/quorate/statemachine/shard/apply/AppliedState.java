@@ -29,6 +29,8 @@ import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.UnsupportedVersionException;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.Numbering;
+import io.quorate.wal.ship.OwnedKeys;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,6 +61,7 @@ public final class AppliedState {
     private final CheckpointStorage checkpoints = new CheckpointStorage();
     private final Watermark appliedIndex = new Watermark(-1);
     private final Watermark appliedLsn = new Watermark(0);
+    private final Watermark appliedRevision = new Watermark(0);
     private final CheckpointMaker maker;
     private final SlotJournal journal;
     /** Held while a batch is applied, so that nothing is promised about an entry that is under way. */
@@ -76,6 +79,8 @@ public final class AppliedState {
     private volatile StateFacts facts;
     private volatile StoredTimers.Summary timers = StoredTimers.Summary.NONE;
     private volatile long idempotencyBytes;
+    private volatile Numbering numbering = Numbering.FIRST;
+    private volatile OwnedKeys ownedKeys = OwnedKeys.ALL;
     /** Written before the first batch; an index that nothing above was applied here before the group was opened. */
     private long appliedBefore = -1;
 
@@ -169,6 +174,15 @@ public final class AppliedState {
         return idempotencyBytes;
     }
 
+    /** Returns the numbering of all entries up to {@link #appliedLsn}. */
+    public Numbering numbering() {
+        return numbering;
+    }
+
+    public OwnedKeys ownedKeys() {
+        return ownedKeys;
+    }
+
     public ReplicaFeed feed() {
         return feed;
     }
@@ -224,6 +238,7 @@ public final class AppliedState {
                     journal);
             replica.keepChain();
             reader.useOutcomes(replica.recentOutcomes());
+            reader.useNumbering(replica::numbering);
             replica.reportTo(feed::record);
             feed.jumpedTo(replica.position().lsn());
             pins.opened(store);
@@ -360,9 +375,12 @@ public final class AppliedState {
         }
         timers = replica.timers();
         idempotencyBytes = replica.idempotencyBytes();
+        numbering = replica.numbering();
+        ownedKeys = replica.ownedKeys();
         facts = next;
         reader.copying(facts.standing().copying());
         appliedLsn.advance(replica.position().lsn().value());
+        appliedRevision.advance(numbering.revisionOf(replica.position().lsn()));
         appliedIndex.advance(replica.position().index());
         feed.publish(replica.position().lsn(), replica.position().term(), next.standing());
     }
@@ -417,6 +435,10 @@ public final class AppliedState {
         return appliedLsn;
     }
 
+    public Watermark appliedRevision() {
+        return appliedRevision;
+    }
+
     /** What else is known of it, after the last batch that the store has. */
     public StateFacts facts() {
         return facts;
@@ -458,6 +480,7 @@ public final class AppliedState {
         ReadUnavailableException closed = StateReader.unavailable("the replica closed");
         appliedIndex.fail(closed);
         appliedLsn.fail(closed);
+        appliedRevision.fail(closed);
     }
 
     private void closeStore() {

@@ -1,10 +1,13 @@
 package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.replica.StoredOwnedKeys;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.ship.OwnedKeys;
 
 /**
  * What queries read from: a snapshot, so that all reads of a query see one state, and its position can be named. One snapshot serves
@@ -18,6 +21,9 @@ final class QuerySnapshots {
         private final StateSnapshot snapshot;
         private final StateView view;
         private int readers;
+
+        /** Null until a query asks. Two that ask at once find the same. */
+        private volatile OwnedKeys owned;
 
         Shared(StateSnapshot snapshot) {
             this.snapshot = snapshot;
@@ -37,6 +43,16 @@ final class QuerySnapshots {
             return shared.view;
         }
 
+        /** Returns the keys that the shard owned in this very state. */
+        OwnedKeys ownedKeys() {
+            if (shared.owned == null) {
+                shared.owned = StoredOwnedKeys.row(shared.snapshot.view(Keyspace.SYSTEM))
+                        .map(QuerySnapshots.this::decode)
+                        .orElse(OwnedKeys.ALL);
+            }
+            return shared.owned;
+        }
+
         Position position() {
             return shared.snapshot.position();
         }
@@ -49,6 +65,20 @@ final class QuerySnapshots {
 
     /** The newest; null before the first query and after {@link #drop}. Written under this. */
     private volatile Shared current;
+
+    private record Decoded(Bytes row, OwnedKeys owned) {}
+
+    /** A busy shard takes a snapshot for each write, and a hash ring may be long. */
+    private volatile Decoded decoded = new Decoded(Bytes.EMPTY, OwnedKeys.ALL);
+
+    private OwnedKeys decode(Bytes row) {
+        Decoded known = decoded;
+        if (!known.row().equals(row)) {
+            known = new Decoded(row, OwnedKeys.decode(row));
+            decoded = known;
+        }
+        return known.owned();
+    }
 
     /** Does not wait for a lease, which may be opening the store. */
     boolean isEmpty() {

@@ -1,8 +1,10 @@
 package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.concurrent.SharedUse;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.replica.KvOwnership;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredArchiveMark;
 import io.quorate.statemachine.replica.StoredOutcomes;
@@ -23,6 +25,7 @@ import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.ship.ShippedState;
 import io.quorate.wal.slot.EntryOutcomes;
 import io.quorate.wal.slot.SlotCommand;
@@ -47,6 +50,8 @@ public final class StateReader {
 
     private volatile RecentOutcomes recent = new RecentOutcomes();
 
+    private volatile Supplier<Numbering> numbering = () -> Numbering.FIRST;
+
     private record ArchiveMark(StateStore store, Position position, Optional<SlotCommand> start) {}
 
     /** Every status asks for the mark, and must not open an idle store. */
@@ -69,6 +74,10 @@ public final class StateReader {
         recent = ofReplica;
     }
 
+    void useNumbering(Supplier<Numbering> ofReplica) {
+        numbering = ofReplica;
+    }
+
     void copying(boolean now) {
         copying = now;
     }
@@ -89,17 +98,25 @@ public final class StateReader {
         StateStore open = enter();
         if (open instanceof OwnStateStore own) {
             try {
-                return own.query(query, this::checkWhole);
+                QueryResult result = own.query(query, this::checkWhole);
+                return answer(result.applied(), result.value());
             } finally {
                 use.exit();
             }
         }
         try (QuerySnapshots.Lease lease = snapshots.lease(open)) {
             checkWhole();
-            return new QueryResult(lease.position().lsn(), application.query(query, lease.view()));
+            StateView view = KvOwnership.appliesTo(application.name())
+                    ? KvOwnership.view(lease.ownedKeys(), lease.view())
+                    : lease.view();
+            return answer(lease.position().lsn(), application.query(query, view));
         } finally {
             use.exit();
         }
+    }
+
+    private QueryResult answer(Lsn applied, Bytes value) {
+        return new QueryResult(applied, value, numbering.get().revisionOf(applied));
     }
 
     /** To be called behind a snapshot, since the copy of a primary's state may have begun before it. */

@@ -36,6 +36,7 @@ import io.quorate.wal.recovery.SurvivingReplica;
 import io.quorate.wal.slot.Slot;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -238,7 +239,10 @@ public final class ReplicaRecovery {
                     .reduce(own.extent().last(), Math::max);
             Sealed merged = new Sealed(end.lsn(), longest - end.index(), end.term(), end.index());
             if (first.fingerprint().map(Sealed::of).map(merged::supersedes).orElse(true)) {
-                state.continueIn(next.groupId(), FirstState.TERM, FirstState.INDEX);
+                // The nodes compare the versions of the metadata's keys with its LSNs.
+                Optional<Instant> now = Optional.of(host.settings().wallClock().instant())
+                        .filter(time -> !next.shard().equals(ShardId.METADATA));
+                state.continueIn(next.groupId(), FirstState.TERM, FirstState.INDEX, now);
                 first.write(store, merged.fingerprint());
             }
         }

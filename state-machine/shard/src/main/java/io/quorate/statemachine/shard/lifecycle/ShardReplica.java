@@ -27,6 +27,7 @@ import io.quorate.statemachine.shard.read.PrimaryWatch;
 import io.quorate.statemachine.shard.read.ShardReads;
 import io.quorate.statemachine.shard.standby.LogShipping;
 import io.quorate.statemachine.shard.standby.ReplicaFencing;
+import io.quorate.statemachine.shard.write.KeyDropping;
 import io.quorate.statemachine.shard.write.RetentionLimit;
 import io.quorate.statemachine.shard.write.ShardAppends;
 import io.quorate.statemachine.shard.write.SystemAppends;
@@ -95,6 +96,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     private final StandstillWatch standstill;
     private final ServingGate gate;
     private final TimerFiring timers;
+    private final KeyDropping dropping;
 
     ShardReplica(ReplicaDriver driver, ConsensusGroup group, CommittedLog committed, NodeContext shared) {
         this.state = driver.state();
@@ -137,6 +139,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         this.agreement = new VersionAgreement(context);
         this.gate = shared.gates().apply(this);
         this.timers = new TimerFiring(context, appends, this::leadership);
+        this.dropping = new KeyDropping(context, appends);
         metrics.gauge("timers", () -> state.timers().pending());
     }
 
@@ -157,7 +160,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
                         && isPrimary
                         && health.problem().isEmpty()
                         && gate.refusal().isEmpty()
-                ? Optional.of(standing.history().tokenOf(epoch.getAsLong()))
+                ? Optional.of(standing.history().tokenOf(state.numbering().epochOf(epoch.getAsLong())))
                 : Optional.empty();
     }
 
@@ -356,6 +359,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         return state.isWitness()
                 || state.feed().hasSinks()
                 || state.timers().pending() > 0
+                || dropping.isUnfinished()
                 || !facts.slots().isEmpty()
                 || !facts.objects().equals(Listing.EMPTY)
                 || facts.standing().standby()
@@ -380,6 +384,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         appends.expire(nowNanos);
         reads.expire(nowNanos);
         timers.tick(nowNanos);
+        dropping.tick(nowNanos);
         if (state.feed().hasSinks()) {
             state.feed().leads(leadership());
         }

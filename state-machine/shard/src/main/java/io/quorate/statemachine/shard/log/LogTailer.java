@@ -21,6 +21,7 @@ import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.segment.SealedSegment;
+import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.ship.ShippedEntries;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -172,7 +173,7 @@ public final class LogTailer {
                 return readKept(from, first(index, applied), wanted, limits);
             }
             if (!entry.get().payload().isEmpty()) {
-                reading.take(entry.get(), index.placed(at));
+                reading.take(entry.get(), index.placed(at), state.numbering());
             }
         }
         return Optional.of(new LogSlice(reading.entries, new Lsn(reading.next)));
@@ -271,7 +272,7 @@ public final class LogTailer {
             return !full && lsn < applied;
         }
 
-        void take(ChosenEntry entry, Optional<LsnIndex.Placed> placed) {
+        void take(ChosenEntry entry, Optional<LsnIndex.Placed> placed, Numbering numbering) {
             EntryBatch batch = EntryBatch.decode(entry.payload());
             if (placed.filter(LsnIndex.Placed::followed).isEmpty()) {
                 timeMillis = Math.max(timeMillis, batch.clusterTimeMillis());
@@ -282,7 +283,8 @@ public final class LogTailer {
                 if (isPlaced && records.get(i).kind() == EntryKind.SHIPPED) {
                     takeShipped(ShippedEntries.decode(records.get(i).payload()).entries());
                 } else if (isPlaced) {
-                    take(new LogEntry(new Lsn(lsn + 1), entry.epoch(), timeMillis, records.get(i)));
+                    Lsn own = new Lsn(lsn + 1);
+                    take(new LogEntry(own, numbering.epochOf(own, entry.epoch()), timeMillis, records.get(i)));
                 }
             }
         }

@@ -15,6 +15,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.ship.Numbering;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -111,7 +112,13 @@ public final class ShardReads {
             return CompletableFuture.completedFuture(null);
         }
         if (consistency instanceof ReadConsistency.Session session) {
-            return applied(session.atLeast(), deadlineNanos);
+            long number = session.atLeast().value(); // A caller may pass the version of a key.
+            return Numbering.isRenumbered(number)
+                    ? after(number, deadlineNanos)
+                    : applied(session.atLeast(), deadlineNanos);
+        }
+        if (consistency instanceof ReadConsistency.After after) {
+            return after(after.revision(), deadlineNanos);
         }
         if (consistency instanceof ReadConsistency.BoundedStaleness bounded) {
             if (state.facts().standing().standby()) {
@@ -134,6 +141,27 @@ public final class ShardReads {
             questions.join(); // not for its answer: a leader that is asked holds nothing back
         }
         return applied;
+    }
+
+    /** A primary that has caught up has every revision that it ever gave out, so no read waits for one of another history. */
+    private CompletableFuture<Void> after(long revision, long deadlineNanos) {
+        CompletableFuture<Void> reached = state.appliedRevision().await(revision, deadlineNanos);
+        if (!reached.isDone()) {
+            catchUp(deadlineNanos).thenRun(() -> {
+                if (!state.facts().standing().standby()
+                        && state.appliedRevision().value() < revision) {
+                    reached.completeExceptionally(otherHistory(revision));
+                }
+            });
+        }
+        return reached.thenRun(() -> state.numbering().lsnOf(revision).orElseThrow(() -> otherHistory(revision)));
+    }
+
+    private ReadUnavailableException otherHistory(long revision) {
+        return new ReadUnavailableException(
+                RejectReason.OTHER_HISTORY,
+                "shard " + shard.descriptor().shard() + " has no write with the token " + revision
+                        + ": a restore, recovery or promotion has lost it, or it is of another shard. Read without the token");
     }
 
     /** What the primary has is not known here, but how long ago all of it was here may be. */
@@ -234,6 +262,7 @@ public final class ShardReads {
         }
         state.appliedIndex().expire(nowNanos);
         state.appliedLsn().expire(nowNanos);
+        state.appliedRevision().expire(nowNanos);
         state.reader().dropOutdatedSnapshot();
         queries.expire(nowNanos);
     }
@@ -248,6 +277,7 @@ public final class ShardReads {
         return !waitingReads.isEmpty()
                 || state.appliedIndex().hasWaiters()
                 || state.appliedLsn().hasWaiters()
+                || state.appliedRevision().hasWaiters()
                 || queries.hasWaiters();
     }
 }

@@ -36,7 +36,10 @@ import io.quorate.wal.segment.SealedSegment;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.Inheritance;
+import io.quorate.wal.ship.KeysCommand;
 import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.Numbering;
+import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
@@ -170,7 +173,13 @@ public final class LogShipping implements ShardShipping {
                         .skipped(
                                 entries.get(0).lsn(),
                                 entries.get(entries.size() - 1).lsn());
-        return new ShippedEntries(standing().history(), before, entries, skipped);
+        List<Numbering.Step> steps = entries.isEmpty()
+                ? List.of()
+                : numbering()
+                        .within(
+                                entries.get(0).lsn(),
+                                entries.get(entries.size() - 1).lsn());
+        return new ShippedEntries(standing().history(), before, entries, skipped, steps);
     }
 
     @Override
@@ -323,16 +332,29 @@ public final class LogShipping implements ShardShipping {
     @Override
     public CompletableFuture<AppendOutcome> promote(boolean besides, Duration timeout) {
         boolean takesOver = !besides && standing().standby();
-        Bytes group = FollowedLog.promotion(shard.descriptor().groupId(), besides);
-        return counted(takesOver, appends.appendInternal(LogRecord.sessionless(EntryKind.PROMOTE, group), timeout));
+        return counted(takesOver, new StampedPromotion(shard, appends).promote(besides, timeout));
     }
 
     @Override
     public CompletableFuture<AppendOutcome> inherit(Inheritance inheritance, Duration timeout) {
-        LogRecord promotion = inheritance.promotion(shard.descriptor().groupId());
-        return counted(
-                standing().standby(),
-                system.append(promotion, VersionSupport.EMBEDDING, "splits and switchovers", timeout));
+        LogRecord promotion = new StampedPromotion(shard, appends).inheriting(inheritance);
+        int level = inheritance.keys().isPresent() ? VersionSupport.OWNERSHIP : VersionSupport.EMBEDDING;
+        return counted(standing().standby(), system.append(promotion, level, "splits and switchovers", timeout));
+    }
+
+    @Override
+    public Numbering numbering() {
+        return state.numbering();
+    }
+
+    @Override
+    public OwnedKeys ownedKeys() {
+        return state.ownedKeys();
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> changeKeys(KeysCommand command, Duration timeout) {
+        return system.append(command.record(), VersionSupport.OWNERSHIP, "changes of a shard's keys", timeout);
     }
 
     @Override

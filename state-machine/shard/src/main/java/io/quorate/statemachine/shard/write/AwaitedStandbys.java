@@ -77,7 +77,8 @@ public final class AwaitedStandbys {
                     }));
         }
         CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                .thenRun(() -> append.answer(new Committed(committed.lsn(), committed.result(), missing)));
+                .thenRun(() -> append.answer(
+                        new Committed(committed.lsn(), committed.result(), missing, committed.revision())));
     }
 
     /** Called every few milliseconds. */

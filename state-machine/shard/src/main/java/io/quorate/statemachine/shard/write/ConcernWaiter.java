@@ -42,7 +42,7 @@ final class ConcernWaiter {
     /** A committed append that waits for more voters. */
     record Wide(PendingAppend append, Committed committed) {
         Committed committed(Set<String> missing) {
-            return new Committed(committed.lsn(), committed.result(), missing);
+            return new Committed(committed.lsn(), committed.result(), missing, committed.revision());
         }
     }
 

@@ -21,7 +21,7 @@ record ReserveUse(ShardContext shard) {
         return switch (record.kind()) {
             case SLOT, DEMOTE, PROMOTE, GUARD -> true;
             case STRIPE -> !addsFile(StripeCommand.decode(record.payload()));
-            case SESSION_OPEN, SESSION_TOUCH, SESSION_CLOSE ->
+            case SESSION_OPEN, SESSION_TOUCH, SESSION_CLOSE, KEYS ->
                 shard.node().disk().takesDeletions();
             case USER -> shard.node().disk().takesDeletions() && freesSpace(record.payload());
             default -> false;

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.write;
 
 import io.quorate.statemachine.host.AppendListener;
+import io.quorate.statemachine.replica.KvOwnership;
 import io.quorate.statemachine.shard.LeaseGate;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.ShardContext;
@@ -217,6 +218,23 @@ public final class ShardAppends {
         return outcome;
     }
 
+    /** Appends records of the log's own with nothing between them, and returns the outcome of the first once all have ended. */
+    public CompletableFuture<AppendOutcome> appendInternal(List<LogRecord> records, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
+        List<PendingAppend> appends = new ArrayList<>();
+        for (LogRecord record : records) {
+            CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
+            outcomes.add(outcome);
+            appends.add(
+                    new PendingAppend(record, WriteConcern.MAJORITY, deadline, (at, how) -> outcome.complete(how), 0));
+        }
+        enqueue(appends, refusal(records.subList(0, 1)));
+        return outcomes.stream()
+                .reduce((first, next) -> first.thenCombine(next, (own, other) -> own))
+                .orElseThrow();
+    }
+
     /** A quorum of more voters than there are cannot be had: better said before anything is logged. */
     private Optional<Rejected> tooWide(WriteConcern concern) {
         if (!(concern instanceof WriteConcern.Quorum quorum) || !shard.leads()) {
@@ -302,13 +320,31 @@ public final class ShardAppends {
     private void awaitOwnDisk(PendingBatch batch, long epoch, long index) {
         List<PendingAppend> ones = new ArrayList<>(0);
         for (PendingAppend append : batch.appends()) {
-            if (append.concern() instanceof WriteConcern.One && !append.record().isConditional()) {
+            if (append.concern() instanceof WriteConcern.One
+                    && !append.record().isConditional()
+                    && !isForeign(append.record())) {
                 ones.add(append);
             }
         }
         if (!ones.isEmpty() && !standbys.isAnyAwaited()) {
             concerns.awaitOwnDisk(epoch, index, ones, () -> group.epoch() == epoch);
         }
+    }
+
+    /** Such an append waits for apply, which rejects it. */
+    private boolean isForeign(LogRecord record) {
+        return KvOwnership.appliesTo(shard.descriptor().application())
+                && KvOwnership.objection(shard.state().ownedKeys(), record).isPresent();
+    }
+
+    private AppendOutcome withRevision(AppendOutcome outcome) {
+        if (outcome instanceof Committed done) {
+            long revision = shard.state().numbering().revisionOf(done.lsn());
+            return revision == done.revision()
+                    ? done
+                    : new Committed(done.lsn(), done.result(), done.missing(), revision);
+        }
+        return outcome;
     }
 
     /** On the applying thread, once a batch of ours is committed, applied and readable. */
@@ -318,11 +354,12 @@ public final class ShardAppends {
             PendingAppend append = batch.appends().get(i);
             boolean more =
                     append.concern() instanceof WriteConcern.All || append.concern() instanceof WriteConcern.Quorum;
-            if (more && outcomes.get(i) instanceof Committed committed) {
+            AppendOutcome numbered = withRevision(outcomes.get(i));
+            if (more && numbered instanceof Committed committed) {
                 PendingAppend first = append.answeredBy(outcome -> standbys.answer(append, outcome));
                 wide.add(new ConcernWaiter.Wide(first, committed));
             } else {
-                standbys.answer(append, outcomes.get(i));
+                standbys.answer(append, numbered);
             }
         }
         shard.metrics().answered(System.nanoTime() - batch.madeNanos());

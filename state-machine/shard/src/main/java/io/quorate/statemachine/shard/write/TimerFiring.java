@@ -65,7 +65,7 @@ public final class TimerFiring {
             return;
         }
         long logged = shard.state().clusterTimeMillis();
-        long now = appends.clock().now(token.get().epoch());
+        long now = appends.clock().now(shard.epoch());
         if (now < logged) { // A standby was promoted while it applied later entries.
             appends.clock().restart();
         }

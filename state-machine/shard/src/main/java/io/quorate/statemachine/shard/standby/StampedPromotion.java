@@ -1,0 +1,66 @@
+package io.quorate.statemachine.shard.standby;
+
+import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.shard.write.ShardAppends;
+import io.quorate.statemachine.shard.write.VersionAgreement;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.FollowedLog;
+import io.quorate.wal.ship.Inheritance;
+import io.quorate.wal.ship.Numbering;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/** Appends the entry that promotes a standby. From feature level 10 on, it has this node's clock for the {@link Numbering}. Thread-safe. */
+record StampedPromotion(ShardContext shard, ShardAppends appends) {
+    /** Promotes a log that may lack entries of its predecessor. */
+    CompletableFuture<AppendOutcome> promote(boolean restored, Duration timeout) {
+        boolean known = appends.isCurrent(); // first: the level may be raised meanwhile
+        if (hasLevel()) {
+            return appends.appendInternal(renumbering(restored), timeout);
+        }
+        if (!known) {
+            return CompletableFuture.completedFuture(appends.refusal().orElse(ShardAppends.NOT_CURRENT));
+        }
+        LogRecord plain = LogRecord.sessionless(EntryKind.PROMOTE, FollowedLog.promotion(group(), restored));
+        if (!restored || !shard.state().facts().standing().standby()) {
+            return appends.appendInternal(plain, timeout);
+        }
+        // Like a new shard, one that is restored from an older copy gets the level if all its members have it.
+        LogVersions raised = new LogVersions(
+                VersionSupport.OWNERSHIP, shard.state().facts().versions().applyVersion());
+        return new VersionAgreement(shard)
+                .survey()
+                .thenCompose(survey -> survey.objections(raised).isEmpty()
+                        ? appends.appendInternal(
+                                List.of(renumbering(true), LogRecord.sessionless(EntryKind.VERSIONS, raised.encode())),
+                                timeout)
+                        : appends.appendInternal(plain, timeout));
+    }
+
+    /** Returns the record for a log that has all entries of its predecessor. Its revisions continue. */
+    LogRecord inheriting(Inheritance inheritance) {
+        return (hasLevel() ? inheritance.stamped(now(false)) : inheritance).promotion(group());
+    }
+
+    private LogRecord renumbering(boolean restored) {
+        return Inheritance.NOTHING.stamped(now(true)).promotion(group(), restored);
+    }
+
+    private boolean hasLevel() {
+        return shard.state().facts().versions().featureLevel() >= VersionSupport.OWNERSHIP;
+    }
+
+    private Numbering.Stamp now(boolean renumbers) {
+        return Numbering.Stamp.at(shard.node().wallClock().instant(), renumbers);
+    }
+
+    private UUID group() {
+        return shard.descriptor().groupId();
+    }
+}

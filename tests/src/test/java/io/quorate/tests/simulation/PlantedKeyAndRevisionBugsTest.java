@@ -1,0 +1,66 @@
+package io.quorate.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.simulation.PatchedBuild.Patch;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The tests of a shard's keys and revisions, unchanged, must fail with each planted bug. */
+@Tag("integration")
+class PlantedKeyAndRevisionBugsTest {
+    private static final PatchedTestRun TESTS =
+            new PatchedTestRun("tests", "io.quorate.tests.apply.KeysAndRevisionsTest");
+
+    enum PlantedBug {
+        CONDITIONS_READ_ANY_KEY(
+                "aHalfRefusesTheOtherHalfsKeysAlsoAfterARestoreAndARecovery",
+                inShard(
+                        "KvOwnership",
+                        "transaction.conditions().stream()",
+                        "transaction.conditions().stream().limit(0)")),
+        A_SPLIT_FORGETS_THE_ONE_BEFORE(
+                "afterTwoSplitsEachKeyIsInExactlyOneShard",
+                inWal("ship.OwnedKeys", "Stream.concat(rules.stream(), Stream.of(rule))", "Stream.of(rule)")),
+        KEYS_GO_AT_THE_PROMOTION(
+                "aSecondSplitStopsTheDropThatItsHalvesInherit",
+                inWal("ship.OwnedKeys", "toList(), Stage.KEPT)", "toList(), Stage.DROPPING)")),
+        NEW_ROUTES_SHOW_OLD_VALUES(
+                "newRoutesNeverShowTheOldValuesOfAnotherShard",
+                inShard("StoredOwnedKeys", "owned.stage() != Stage.DROPPED", "false")),
+        EVERY_RESTORE_JUMPS_ALIKE(
+                "noVersionIsUsedAgainByTwoRestoresOfOneBackupWhateverTheClockShows",
+                inWal("ship.Numbering", "long clock = stamp.clockMicros();", "long clock = 0;")),
+        A_STANDBY_MISSES_THE_RECOVERY(
+                "aStandbyThatFollowsAcrossARecoveryGivesTheSameVersions",
+                inWal("apply.BatchSequencer", "shipped.steps()", "List.of()")),
+        THE_CLOCK_IS_TRUSTED(
+                "aSplitKeepsTheVersionsAndEveryTimelineRaisesTheEpoch",
+                inWal("ship.Numbering", "clock > floor &&", ""));
+
+        private final String test;
+        private final Patch patch;
+
+        PlantedBug(String test, Patch patch) {
+            this.test = test;
+            this.patch = patch;
+        }
+    }
+
+    private static Patch inWal(String className, String before, String after) {
+        return Patch.ofMain("wal", "io.quorate.wal." + className, before, after);
+    }
+
+    private static Patch inShard(String className, String before, String after) {
+        return Patch.ofMain("state-machine/shard", "io.quorate.statemachine.replica." + className, before, after);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTestFailsWithTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
+        assertThat(TESTS.failureOf(bug.test, bug.patch, directory)).containsPattern("Assertion(Failed)?Error");
+    }
+}

@@ -1,0 +1,199 @@
+package io.quorate.wal.ship;
+
+import io.quorate.topology.ShardId;
+import io.quorate.topology.route.HashRing;
+import io.quorate.topology.route.KeyRanges;
+import io.quorate.topology.route.Route;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.RejectReason;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The keys that a shard owns: those that none of its rules gives to another shard. Each split adds a rule, which leaves every key of the
+ * parent to exactly one half. Pure.
+ *
+ * <p>Stored as u8 version 1, u8 stage and a list of rules. A rule is a shard's name and a list of routes. A route is a list of names, and
+ * then either flag 1 and the arcs as indices of names, or flag 0 and the ranges as first key, end and index.
+ *
+ * @param stage what has become of the rows of other shards
+ */
+public record OwnedKeys(List<Rule> rules, Stage stage) {
+    /** Those of a shard that was never split. */
+    public static final OwnedKeys ALL = new OwnedKeys(List.of(), Stage.DROPPED);
+
+    private static final int VERSION = 1;
+
+    /** The order is stored. */
+    public enum Stage {
+        KEPT,
+        DROPPING,
+        DROPPED
+    }
+
+    /**
+     * Gives a key away if a route sends it to another shard, and none sends it to this one.
+     *
+     * @param shard the name by which the routes know this shard; a standby or a restored copy may have another
+     */
+    public record Rule(ShardId shard, List<Route> routes) {
+        public Rule {
+            routes = List.copyOf(routes);
+        }
+
+        private Optional<ShardId> otherOwner(byte[] key) {
+            Optional<ShardId> other = Optional.empty();
+            for (Route route : routes) {
+                Optional<ShardId> owner = route.shardOf(key);
+                if (owner.isPresent() && owner.get().equals(shard)) {
+                    return Optional.empty();
+                }
+                other = other.isPresent() ? other : owner;
+            }
+            return other;
+        }
+
+        private boolean ownsAll(Route route, ShardId name) {
+            return routes.stream().anyMatch(own -> route.moves(own).getOrDefault(name, Set.of()).stream()
+                    .allMatch(shard::equals));
+        }
+
+        public void write(Encoder out) {
+            out.text(shard.value()).list(routes, OwnedKeys::writeRoute);
+        }
+
+        public static Rule read(Decoder in) {
+            return new Rule(new ShardId(in.text()), in.list(OwnedKeys::readRoute));
+        }
+    }
+
+    public OwnedKeys {
+        rules = List.copyOf(rules);
+    }
+
+    public boolean isAll() {
+        return rules.isEmpty();
+    }
+
+    /** Returns the keys after a split. No row is dropped before the split asks for that. */
+    public OwnedKeys narrowedBy(Rule rule) {
+        return new OwnedKeys(Stream.concat(rules.stream(), Stream.of(rule)).toList(), Stage.KEPT);
+    }
+
+    public OwnedKeys at(Stage next) {
+        return new OwnedKeys(rules, next);
+    }
+
+    /** Returns the shard that a key went to, which may have been split since; empty if the key is this shard's. */
+    public Optional<ShardId> otherOwner(Bytes key) {
+        byte[] bytes = key.toArray();
+        for (Rule rule : rules) {
+            Optional<ShardId> other = rule.otherOwner(bytes);
+            if (other.isPresent()) {
+                return other;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the owner of the first key with a prefix, if the ranges show that no such key is this shard's. */
+    public Optional<ShardId> otherOwnerOfPrefix(Bytes prefix) {
+        if (!isByRanges()) {
+            return Optional.empty();
+        }
+        for (Optional<Bytes> at = nextBoundary(prefix);
+                at.isPresent() && at.get().startsWith(prefix);
+                at = nextBoundary(at.get())) {
+            if (otherOwner(at.get()).isEmpty()) {
+                return Optional.empty();
+            }
+        }
+        return otherOwner(prefix);
+    }
+
+    /** Returns false if a route may send keys that this shard refuses to the name that it has there. */
+    public boolean ownsAllOf(Route route, ShardId name) {
+        return rules.stream().allMatch(rule -> rule.ownsAll(route, name));
+    }
+
+    /** Returns true if the owner changes only at {@linkplain #nextBoundary boundaries}. */
+    public boolean isByRanges() {
+        return routes().allMatch(KeyRanges.class::isInstance);
+    }
+
+    /** Returns the first boundary of a range after a key. */
+    public Optional<Bytes> nextBoundary(Bytes key) {
+        byte[] bytes = key.toArray();
+        return routes().filter(KeyRanges.class::isInstance)
+                .flatMap(route -> ((KeyRanges) route).boundaryAfter(bytes).stream())
+                .min(Arrays::compareUnsigned)
+                .map(Bytes::wrap);
+    }
+
+    private Stream<Route> routes() {
+        return rules.stream().flatMap(rule -> rule.routes().stream());
+    }
+
+    /** Returns the answer to a request for a key of another shard. It leaves the key out, because messages may be logged. */
+    public static Rejected refusal(ShardId owner) {
+        return new Rejected(
+                RejectReason.WRONG_SHARD,
+                "the key belongs to shard " + owner
+                        + "; send the request there, or use the route ('quorate topology show')",
+                Optional.of(owner));
+    }
+
+    public Bytes encode() {
+        return new Encoder()
+                .u8(VERSION)
+                .u8(stage.ordinal())
+                .list(rules, (out, rule) -> rule.write(out))
+                .toBytes();
+    }
+
+    public static OwnedKeys decode(Bytes bytes) {
+        return Decoder.decode("keys of a shard", bytes, in -> {
+            Stage stage = in.version(VERSION).constant(Stage.values());
+            return new OwnedKeys(in.list(Rule::read), stage);
+        });
+    }
+
+    private static void writeRoute(Encoder out, Route route) {
+        Map<ShardId, Integer> indices = new HashMap<>();
+        out.list(route.shards(), (to, name) -> {
+            indices.put(name, indices.size());
+            to.text(name.value());
+        });
+        if (route instanceof HashRing ring) {
+            out.flag(true).list(ring.arcs(), (to, owner) -> to.number(indices.get(owner)));
+        } else {
+            out.flag(false).list(((KeyRanges) route).ranges(), (to, range) -> to.text(range.from())
+                    .text(range.to())
+                    .number(indices.get(range.shard())));
+        }
+    }
+
+    private static Route readRoute(Decoder in) {
+        List<ShardId> names = in.list(name -> new ShardId(name.text()));
+        return in.flag()
+                ? new HashRing(in.list(arc -> readName(arc, names)))
+                : new KeyRanges(
+                        in.list(range -> new KeyRanges.Range(range.text(), range.text(), readName(range, names))));
+    }
+
+    private static ShardId readName(Decoder in, List<ShardId> names) {
+        long index = in.counter();
+        if (index >= names.size()) {
+            throw in.corrupt("a route names shard " + index + " of " + names.size());
+        }
+        return names.get((int) index);
+    }
+}
