@@ -4,9 +4,14 @@ import io.quorate.cli.backup.BackupManifest.SavedShard;
 import io.quorate.cli.backup.ShardInventory.Source;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.failover.execute.FailoverJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.lineage.FamilyKey;
+import io.quorate.statemachine.lineage.SavedFamily;
+import io.quorate.statemachine.lineage.ShardRole;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
@@ -51,8 +56,10 @@ public final class BackupCreation {
         ClusterId cluster = admin.cluster().orElseThrow();
         int number = place.begin(cluster);
         ShardInventory inventory;
+        List<SavedFamily> lineage;
         try {
             inventory = copyAll(place.folder(number));
+            lineage = lineageOf(inventory);
         } catch (IOException | RuntimeException e) {
             discard(place.folder(number).below(BackupPlace.DATA)); // This comes first, because the disk may be full.
             place.release(number);
@@ -77,7 +84,31 @@ public final class BackupCreation {
         return place.commit(
                 number,
                 new BackupManifest(
-                        UUID.randomUUID(), cluster, startedMillis, shards, inventory.routes(), zones, failover));
+                        UUID.randomUUID(),
+                        cluster,
+                        startedMillis,
+                        shards,
+                        inventory.routes(),
+                        zones,
+                        failover,
+                        lineage));
+    }
+
+    private List<SavedFamily> lineageOf(ShardInventory inventory) {
+        Map<FamilyKey, ShardRole> roles = new HashMap<>();
+        inventory.shards().forEach(shard -> FamilyKey.of(shard.name(), shard.history())
+                .ifPresent(key -> roles.put(key, shard.standby() ? ShardRole.STANDBY : ShardRole.PRIMARY)));
+        try {
+            return calls.onMetadata(LineageOperations.LIST, AdminOperation.EMPTY).items().stream()
+                    .map(item ->
+                            new SavedFamily(item.key(), item.family(), roles.getOrDefault(item.key(), ShardRole.NONE)))
+                    .toList();
+        } catch (AdminException e) {
+            if (!e.error().equals("UNKNOWN_OPERATION")) {
+                throw e;
+            }
+            return List.of(); // Release 0.3 keeps no lineage.
+        }
     }
 
     private ShardInventory copyAll(BackupFolder backup) throws IOException {

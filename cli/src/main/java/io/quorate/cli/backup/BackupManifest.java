@@ -3,6 +3,8 @@ package io.quorate.cli.backup;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.lineage.SavedFamily;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -23,6 +25,7 @@ import java.util.UUID;
  * @param startedMillis the wall clock of the command; the backup has the writes that were acknowledged before
  * @param zones the zones of the nodes that have one, by node name
  * @param failover empty if the nodes do not run failover
+ * @param lineage empty if no shard has had a standby in another cluster, and in backups of release 0.3
  */
 public record BackupManifest(
         UUID id,
@@ -31,7 +34,8 @@ public record BackupManifest(
         List<SavedShard> shards,
         Map<String, Route> routes,
         Map<String, String> zones,
-        Optional<FailoverJson.Policy> failover) {
+        Optional<FailoverJson.Policy> failover,
+        @IfSet List<SavedFamily> lineage) {
     private static final String MAGIC = "QUORATE-BACKUP 1 ";
 
     /**

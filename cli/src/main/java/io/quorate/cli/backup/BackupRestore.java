@@ -12,8 +12,10 @@ import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.lineage.SavedFamily;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -33,8 +36,9 @@ public final class BackupRestore {
      *
      * @param shards empty for all, together with the cluster's settings
      * @param nodesMayRead whether the backup's place means the same to the nodes, so that they can try to read it themselves
+     * @param independent whether to leave out the lineage, so that the shards neither fence nor are fenced by those of other clusters
      */
-    public record Scope(List<ShardId> shards, boolean files, boolean nodesMayRead) {}
+    public record Scope(List<ShardId> shards, boolean files, boolean nodesMayRead, boolean independent) {}
 
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
@@ -84,6 +88,7 @@ public final class BackupRestore {
         if (withSettings) {
             settings.restoreZones(target.nodes());
         }
+        restoreLineage(existing.keySet());
         restoreStates(shards);
         if (withSettings) {
             settings.restoreRoutes();
@@ -109,6 +114,29 @@ public final class BackupRestore {
         return all.stream()
                 .filter(shard -> scope.shards().isEmpty() || scope.shards().contains(shard.name()))
                 .toList();
+    }
+
+    /** This precedes the shards, which ask their standbys and successors before they take writes. */
+    private void restoreLineage(Set<ShardId> existing) {
+        List<SavedFamily> families = backup.manifest().lineage().stream()
+                .filter(saved -> !existing.contains(saved.key().shard()))
+                .filter(saved -> scope.shards().isEmpty()
+                        || scope.shards().contains(saved.key().shard()))
+                .toList();
+        if (scope.independent() || families.isEmpty()) {
+            return;
+        }
+        try {
+            calls.onMetadata(
+                    LineageOperations.ADOPT,
+                    new LineageOperations.Adopt(backup.manifest().cluster(), families));
+        } catch (AdminException e) {
+            if (!e.error().equals("UNKNOWN_OPERATION")) {
+                throw e;
+            }
+            report.warn(
+                    "the nodes run release 0.3, and cannot ask whether a standby was promoted; check that yourself");
+        }
     }
 
     private void verify(List<RestoredShard> shards) {

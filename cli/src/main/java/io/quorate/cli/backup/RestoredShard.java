@@ -19,6 +19,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ShardRestore;
+import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.topology.Consensus;
@@ -211,7 +212,9 @@ final class RestoredShard {
         try {
             restoreOf(state, Optional.empty()).open(record);
         } catch (AdminException e) {
-            if (!e.error().equals(ShardRestore.COMPLETE)) {
+            if (e.error().equals(LineageOperations.RESTORE_FENCED)) {
+                report.lacks(e.getMessage());
+            } else if (!e.error().equals(ShardRestore.COMPLETE)) {
                 throw e;
             }
         }
@@ -226,6 +229,8 @@ final class RestoredShard {
         addMembers(Role.OBSERVER);
         if (saved.standby()) {
             report.warn("shard " + name + " is a standby, and takes no writes; attach, promote or remove it");
+        } else if (saved.tiering().isPresent() && admin.typed().leader(name).isStandby()) {
+            report.warn("run 'quorate raid tier' for shard " + name + " once it is promoted");
         } else if (saved.tiering().isPresent()) {
             restoreTiering(saved.tiering().get());
         }

@@ -34,7 +34,8 @@ class BackupPlaceTest {
     }
 
     private static BackupManifest manifest() {
-        return new BackupManifest(UUID.randomUUID(), CLUSTER, 1, List.of(), Map.of(), Map.of(), Optional.empty());
+        return new BackupManifest(
+                UUID.randomUUID(), CLUSTER, 1, List.of(), Map.of(), Map.of(), Optional.empty(), List.of());
     }
 
     private int begin() throws IOException {

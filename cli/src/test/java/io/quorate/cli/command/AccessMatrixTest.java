@@ -88,9 +88,9 @@ class AccessMatrixTest {
             versions.survey failover.status failover.plan failover.history arbiter.status""",
             AccessRole.OPERATOR, """
             digest checkpoint versions.raise slots.change objects.list objects.change archive.check engine.check
-            backup.begin backup.read restore.marks restore.mark
+            backup.begin backup.read restore.marks restore.mark lineage.list lineage.adopt
             snapshot.begin snapshot.read snapshot.end entry.look entry.hold entry.settle skips.look skips.propose skips.conclude
-            nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss routes.change cluster.join cluster.seed
+            nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss routes.change cluster.join cluster.seed cluster.claim
             shards.create shards.remove shards.members shards.touch shards.choose preload.begin preload.look preload.seal
             shard.open shard.lead shard.close shard.promote shard.demote shard.fork peer.put peer.remove leader.transfer
             handOver.plan handOver.swap handOver.state handOver.inherit handOver.keys

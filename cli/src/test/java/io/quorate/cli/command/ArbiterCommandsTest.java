@@ -93,17 +93,22 @@ class ArbiterCommandsTest {
                             .toMillis(),
                     Duration.ofNanos(stoppedNanos - lostNanos).toMillis());
         }
+        for (String shard : shards) {
+            at(west, "kv put " + shard + " new 1");
+            assertThat(at(west, "kv scan " + shard)).contains("early", "new").doesNotContain("late");
+        }
+
+        west.stopAll(); // The successor would call the old primary, which the arbiter alone must fence.
         for (int node = 1; node <= 3; node++) {
             east.start(node);
         }
         for (String shard : shards) {
-            at(west, "kv put " + shard + " new 1");
-            assertThat(at(west, "kv scan " + shard)).contains("early", "new").doesNotContain("late");
             awaitStatus(east, shard, "FENCED", "the arbiter has voted for the standby's promotion");
             assertFenced(shard);
         }
         assertThat(attempt(east, "status").out()).contains(ShardCondition.FENCED);
 
+        west.start(1);
         link.heal();
         assertRefused(east, "standby arbiter remove raft --yes", "may have been promoted");
         awaitRole(east, "raft", true);
@@ -199,7 +204,7 @@ class ArbiterCommandsTest {
         assertThat(east.replicas("orders"))
                 .allMatch(replica -> replica.shipping().fencing().isFenced());
         at(west, "kv put orders new 1");
-        assertFenced("orders");
+        assertFenced("orders", "standby");
     }
 
     private LocalNodes site(String name, int count, String settings) throws IOException {

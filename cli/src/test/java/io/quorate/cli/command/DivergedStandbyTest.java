@@ -198,6 +198,10 @@ class DivergedStandbyTest {
     @Test
     void allUnconfirmedEntriesAreSavedIfTheSuccessorIsGone() throws IOException {
         two.atB("shards remove unreachable --yes");
+        await().atMost(PATIENCE).until(() -> CommandRun.of("status", "--server", two.a.address(1))
+                .out()
+                .contains("was removed since"));
         assertThat(assertSaved("unreachable").path("exact").asBoolean()).isFalse();
+        assertThat(two.atA("salvage list")).contains("a successor that had been removed");
     }
 }

@@ -23,7 +23,7 @@ public record LogHistory(List<LogLife> lives) {
     public static final LogHistory NONE = new LogHistory(List.of());
 
     /** More promotions than any log sees; what claims more is no history. */
-    static final int MOST = 256;
+    public static final int MOST = 256;
 
     public LogHistory {
         lives = List.copyOf(lives);

@@ -20,6 +20,7 @@ import io.quorate.cli.yaml.YamlFile;
 import io.quorate.server.net.PortInUseException;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,6 +45,8 @@ import picocli.CommandLine.Spec;
         },
         footer = {"  quorate node --config config/node.yaml", "  quorate node --config config/node.yaml --check"})
 public final class NodeCommand implements Callable<Integer> {
+    private static final long RESTART_POLL_MILLIS = 500;
+
     @Spec
     private CommandSpec spec;
 
@@ -83,8 +87,9 @@ public final class NodeCommand implements Callable<Integer> {
                     .put("pid", ProcessHandle.current().pid());
             output.tell(started, "node " + config.node() + " runs at " + config.listen());
             SystemdReadiness.report(daemon.server(), stop);
-            stop.await();
-            LogSetup.tellOfNoPeers();
+            if (awaitRestart(daemon, stop)) {
+                runAgain(daemon, stop);
+            }
         } catch (ApplicationJarException e) {
             throw new ConfigException(file.toString(), List.of(problem("applications", e.getMessage())));
         } catch (PortInUseException e) {
@@ -94,6 +99,29 @@ public final class NodeCommand implements Callable<Integer> {
             stopped.countDown();
         }
         return ExitCode.OK.status();
+    }
+
+    /** Returns false when the node is told to stop, and true if it must be restarted to return to an older cluster. */
+    private static boolean awaitRestart(NodeDaemon daemon, CountDownLatch stop) throws InterruptedException {
+        while (!stop.await(RESTART_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (NodeModules.awaitsRestart(daemon.node())) {
+                return true;
+            }
+        }
+        LogSetup.tellOfNoPeers();
+        return false;
+    }
+
+    private void runAgain(NodeDaemon first, CountDownLatch stop) throws IOException, InterruptedException {
+        DaemonConfig config = first.config();
+        first.close();
+        for (boolean again = true; again; ) {
+            output.note(
+                    "node " + config.node() + " restarts as an empty node; run 'quorate repair' in its older cluster");
+            try (NodeDaemon daemon = NodeDaemon.start(config, ApplicationCatalog.builtIn())) {
+                again = awaitRestart(daemon, stop);
+            }
+        }
     }
 
     private int report(DaemonConfig config, StartCheck findings) throws IOException {

@@ -59,7 +59,12 @@ record StatusSummary(Census census, ClusterStatus status) {
         problems.addAll(messages(Code.NODE_NOT_SERVING));
         problems.add(some(messages(Code.ACCESS_FILE_REJECTED), ""));
         problems.add(some(
-                messages(Code.STANDBY_STOPPED, Code.ARCHIVE_STOPPED, Code.ARBITER_PROBLEM, Code.HANDOVER_UNFINISHED),
+                messages(
+                        Code.STANDBY_STOPPED,
+                        Code.ARCHIVE_STOPPED,
+                        Code.ARBITER_PROBLEM,
+                        Code.RESTORE_FENCED,
+                        Code.HANDOVER_UNFINISHED),
                 ""));
         problems.add(some(messages(Code.LOG_RETAINED), ""));
         SetAsideReplica.finding(census.setAside()).ifPresent(problems::add);

@@ -173,6 +173,12 @@ public final class BackupCommand extends CommandGroup {
         @Option(names = "--without-files", description = "Leave out the striped files; a later run can add them.")
         private boolean withoutFiles;
 
+        @Option(
+                names = "--independent",
+                description =
+                        "In another cluster, restore a test copy that has no tie to the original's standbys and successors.")
+        private boolean independent;
+
         @Override
         void run(BackupPlace backups, BackupReport report) {
             cluster.tls(); // A wrong option is reported before anything is read.
@@ -182,7 +188,8 @@ public final class BackupCommand extends CommandGroup {
             } catch (IOException e) {
                 throw BackupRestore.refusal(e);
             }
-            BackupRestore.Scope scope = new BackupRestore.Scope(shards, !withoutFiles, !storage.hasEndpoint());
+            BackupRestore.Scope scope =
+                    new BackupRestore.Scope(shards, !withoutFiles, !storage.hasEndpoint(), independent);
             List<SavedShard> restored = cluster.admin(output::progress, admin -> {
                 try {
                     return new BackupRestore(admin, backup, scope, report).run();

@@ -11,6 +11,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.FileImport;
 import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.statemachine.node.ShardRestore.Restored;
+import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.topology.NodeId;
@@ -253,6 +254,9 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         try {
             return restore.open(reserved);
         } catch (IOException | AdminException e) {
+            if (e instanceof AdminException held && held.error().equals(LineageOperations.RESTORE_FENCED)) {
+                throw new CommandFailure(ExitCode.PARTLY, e.getMessage(), e);
+            }
             if (e instanceof AdminException refusal && refusal.error().equals(ShardRestore.COMPLETE)) {
                 throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
             }

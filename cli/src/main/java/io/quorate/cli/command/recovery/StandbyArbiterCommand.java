@@ -123,7 +123,7 @@ final class StandbyArbiterCommand extends CommandGroup {
         @Option(
                 names = "--force",
                 description =
-                        "Let a primary continue without an answer. If its standby was or will be promoted, both sides take writes.")
+                        "Let a primary continue without an answer. If its standby was or will be promoted, both sides take writes until they reach each other.")
         private boolean force;
 
         @Option(names = "--yes", description = "Do not ask whether the protection may end.")

@@ -236,7 +236,7 @@ public final class StandbyCommand extends CommandGroup {
                 "Stops sending to a standby and retaining log for it; in the primary's cluster.",
                 "",
                 "The standby is notified, so that it does not assume that the primary has failed. If it is unreachable and"
-                        + " its nodes set promoteStandbysAfter, it promotes itself."
+                        + " its nodes set promoteStandbysAfter, it promotes itself, and fences this shard at first contact."
             },
             footer = "  quorate standby detach orders --yes")
     static final class Detach extends OnOneShard implements Runnable {

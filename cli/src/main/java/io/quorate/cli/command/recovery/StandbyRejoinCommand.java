@@ -85,7 +85,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
                     "no standby took the place of shard " + shard() + " as far as it knows; it is "
                             + (leader.isStandby()
                                     ? "a standby: attach it to its primary"
-                                    : "a primary. If its standby was promoted after moving to other nodes, first run 'quorate standby attach "
+                                    : "a primary. If its standby was promoted, and the two have not reached each other, first run 'quorate standby attach "
                                             + shard() + " ADDRESS --name successor' here"));
         }
         LogFork found = withAdmin(admin -> admin.findFork(shard()));
@@ -103,6 +103,9 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
         requireUnchanged(leader);
         String what = inLog ? Amount.entries(saved) : "its whole state, " + Amount.of(saved, "line", "lines") + ",";
         output().progress(what + " saved to " + file);
+        if (inLog && found.successorRemoved()) {
+            keepCopy(leader.address());
+        }
         List<NodeId> nodes = new ArrayList<>();
         for (Peer peer : leader.peers()) {
             NodeId node = peer.id().node();
@@ -146,6 +149,16 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
             output().note("the logs differ after entry " + found.common()
                     + ", which is before the promotion, as when this shard was restored from a backup");
         }
+    }
+
+    /** The file has only the entries after the fork, and a removed successor no longer has those before it. */
+    private void keepCopy(String leader) {
+        SalvageOperations.Copy request =
+                new SalvageOperations.Copy(shard(), "it rejoined a successor that had been removed");
+        SetAsideReplica copy = withAdmin(admin ->
+                NodeModules.calls(admin).call(leader, SalvageOperations.COPY, request, AdminProtocol.MOST_TIMEOUT));
+        output().note("the successor was removed, so the whole shard is kept; see 'quorate salvage read " + copy.id()
+                + "'");
     }
 
     /** The shard may have been promoted while the operator was asked, or while its entries were saved. */

@@ -23,6 +23,11 @@ public final class NodeModules {
         return node.modules().operations();
     }
 
+    /** Returns true if an older cluster has stopped a node, and can take it back once it is closed and started again. */
+    public static boolean awaitsRestart(QuorateNode node) {
+        return node.awaitsRestart();
+    }
+
     /** Returns the connections of an admin, over which a module's client calls the module's operations. */
     public static ClusterCalls calls(ClusterAdmin admin) {
         return admin.calls();

@@ -4,6 +4,7 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.bootstrap.ClaimFile;
 import io.quorate.statemachine.cluster.bootstrap.ClusterBootstrap;
 import io.quorate.statemachine.cluster.controller.ShardReconciler;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
@@ -18,6 +19,8 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.node.ops.ClaimedNode;
 import io.quorate.statemachine.node.ops.LocalNode;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.ModuleHost;
@@ -31,6 +34,7 @@ import io.quorate.statemachine.node.watch.CertificateWatch;
 import io.quorate.statemachine.node.watch.ChunkHosts;
 import io.quorate.statemachine.node.watch.EndedArchives;
 import io.quorate.statemachine.node.watch.MembershipWatch;
+import io.quorate.statemachine.node.watch.NodeClaims;
 import io.quorate.statemachine.node.watch.SalvageReports;
 import io.quorate.statemachine.node.watch.StandbyTakeover;
 import io.quorate.statemachine.node.watch.StandingWatch;
@@ -59,6 +63,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.membership.MembershipService;
 import io.quorate.wal.retry.Backoff;
@@ -66,6 +71,7 @@ import io.quorate.wal.stripe.chunk.NodeChunks;
 import io.quorate.wal.stripe.store.GroupSweep;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -115,14 +121,21 @@ public final class QuorateNode implements AutoCloseable {
     private final ScheduledExecutorService background;
     private final NodeExtras extras;
     private final Optional<ClusterBootstrap> bootstrap;
+    private final NodeClaims claims;
+    private final ClaimedNode claimed;
     private final EmbeddedClient client;
     /** Serves operators until the node is part of a cluster, and once it was dismissed. Guarded by this. */
     private Server waiting;
 
     private volatile RatisShardHost host;
 
+    /** Set while the host starts, and closed before it. */
+    private volatile Optional<LineageKeeper> lineage = Optional.empty();
+
     /** Why it serves nothing any more. */
     private volatile Optional<String> dismissal = Optional.empty();
+
+    private volatile boolean awaitsRestart;
 
     /** Why the last attempt to begin serving failed; empty once one has succeeded. */
     private volatile Optional<String> startFailure = Optional.empty();
@@ -180,6 +193,11 @@ public final class QuorateNode implements AutoCloseable {
         }
 
         @Override
+        public Optional<LineageKeeper> lineage() {
+            return lineage.filter(keeper -> host != null);
+        }
+
+        @Override
         public Optional<NodeOps.Bootstrap> bootstrap() {
             return bootstrap.map(ClusterBootstrap::state);
         }
@@ -221,6 +239,7 @@ public final class QuorateNode implements AutoCloseable {
         this.access = new AccessControl(config.node(), config.access());
         this.members = new MembershipWatch(config.address(), config.membership());
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
+        Optional<ClaimFile> claim = resumeClaim(directory);
         this.extras = extras;
         this.bootstrap =
                 extras.bootstrap().map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), config.tls()));
@@ -242,6 +261,9 @@ public final class QuorateNode implements AutoCloseable {
         new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
         this.salvage = new SalvageReports(setAside, config.address(), config.seeds(), config.tls());
         new ProtectionLapses(new Self()).addTo(operations);
+        this.claims = new NodeClaims(config.node(), extras.bootstrap(), config.tls());
+        this.claimed = new ClaimedNode(new Self(), directory, bootstrap, claim, claims::forward);
+        claimed.addTo(operations);
         this.endedArchives = new EndedArchives(config.address(), config.tls());
         this.modules = new ModuleHost(
                 new Self(),
@@ -264,6 +286,15 @@ public final class QuorateNode implements AutoCloseable {
             } finally {
                 close();
             }
+            throw e;
+        }
+    }
+
+    private static Optional<ClaimFile> resumeClaim(NodeDirectory directory) throws IOException {
+        try {
+            return ClaimFile.resume(directory);
+        } catch (IOException | RuntimeException e) {
+            directory.close();
             throw e;
         }
     }
@@ -336,6 +367,7 @@ public final class QuorateNode implements AutoCloseable {
                         "the check of its certificates",
                         new CertificateWatch(config.node(), files),
                         CertificateWatch.PERIOD_SECONDS * 1000L));
+        repeat("the check of claims on nodes", this::checkClaims, RECONCILE_MILLIS);
         repeat("the audit log's summary", access::flushAudit, 1000);
         repeat("the report of set-aside replicas", this::reportSalvage, RECONCILE_MILLIS);
         keeper.start();
@@ -434,6 +466,7 @@ public final class QuorateNode implements AutoCloseable {
 
     private Optional<String> failure() {
         return startFailure
+                .or(claimed::notice)
                 .or(() -> host().flatMap(served -> served.shards().lossNotice()))
                 .or(() -> bootstrap.flatMap(ClusterBootstrap::problem));
     }
@@ -455,7 +488,9 @@ public final class QuorateNode implements AutoCloseable {
                 chunkNodes,
                 InstantSource.system());
         host = opening.open(hosting, shards -> services(cluster, shards));
-        takeover.ifPresent(work -> work.start(host.shards()));
+        lineage.ifPresent(LineageKeeper::start);
+        takeover.ifPresent(
+                work -> work.start(host.shards(), shard -> lineage.ifPresent(it -> it.promotedItself(shard))));
         modules.start(host.shards());
     }
 
@@ -464,12 +499,25 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private GrpcServices.Customizer services(ClusterId cluster, RatisShardHost shards) {
+        shards.shards().authority().restrict(replica -> claimed.notice());
+        keepLineage(cluster, shards.shards());
         ServedNode self = new ServedNode(cluster, identity().peer());
         ClientService clients = new ClientService(self, shards, new InformedLocator(shards.shards()), limits());
         client.attach(clients);
         QuorateServices services =
                 new QuorateServices(clients, standbysOf(shards), new ChunkService(self, chunks), operations);
         return (server, types) -> guard(services.customize(server, types));
+    }
+
+    private void keepLineage(ClusterId cluster, ShardHost shards) {
+        lineage.ifPresent(LineageKeeper::close); // It belongs to a start that has failed.
+        Peer self = new Peer(identity().peer(), config.address(), Role.VOTER);
+        try {
+            lineage = Optional.of(new LineageKeeper(cluster, self, directory.path(), shards, shippers::noteLink));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        shippers.introduceWith(lineage.get().notes());
     }
 
     private StreamLimits limits() {
@@ -489,7 +537,7 @@ public final class QuorateNode implements AutoCloseable {
         dismissal.ifPresent(why -> {
             throw new AdminException(LocalNode.DISMISSED, why);
         });
-        directory.join(cluster);
+        claimed.join(cluster);
         if (host != null || startFailure.isPresent()) {
             return;
         }
@@ -572,7 +620,8 @@ public final class QuorateNode implements AutoCloseable {
                         .flatMap(fact -> shards.shards().addresses().peers().stream()
                                 .filter(peer -> fact.current().containsKey(peer.id())))
                         .map(Peer::address)
-                        .toList());
+                        .toList(),
+                lineage.map(LineageKeeper::notes));
     }
 
     private String addressOf(PeerId peer, String recorded) {
@@ -605,6 +654,22 @@ public final class QuorateNode implements AutoCloseable {
         }
     }
 
+    private void checkClaims() {
+        host().map(RatisShardHost::shards).ifPresent(shards -> {
+            if (claimed.stop(shards)) {
+                dismiss(claimed.notice().orElseThrow());
+                awaitsRestart = true;
+            } else {
+                claims.poll(identity().cluster().orElseThrow(), shards, members.service());
+            }
+        });
+    }
+
+    /** Returns true if an older cluster has stopped this node, and can take it back after a restart. */
+    boolean awaitsRestart() {
+        return awaitsRestart;
+    }
+
     /** Stops serving, and tells operators why; what is on the disk stays. */
     private void dismiss(String why) {
         synchronized (ending) {
@@ -617,6 +682,7 @@ public final class QuorateNode implements AutoCloseable {
             host = null;
             modules.stop();
             members.close();
+            lineage.ifPresent(LineageKeeper::close);
             try {
                 left.close();
                 serveOperators();
@@ -645,7 +711,9 @@ public final class QuorateNode implements AutoCloseable {
         takeover.ifPresent(StandbyTakeover::close);
         keeper.close();
         nodes.close();
+        claims.close();
         shippers.close();
+        lineage.ifPresent(LineageKeeper::close);
         synchronized (ending) {
             closed = true;
             RatisShardHost served = host;
@@ -669,6 +737,7 @@ public final class QuorateNode implements AutoCloseable {
             }
             late = host;
         }
+        lineage.ifPresent(LineageKeeper::close);
         try {
             if (late != null && late != before) {
                 late.close();

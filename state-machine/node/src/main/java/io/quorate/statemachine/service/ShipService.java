@@ -3,6 +3,7 @@ package io.quorate.statemachine.service;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.statemachine.ship.NoteLink;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Ordering;
@@ -36,6 +37,17 @@ public final class ShipService implements BindableService {
     private final Function<ShardId, List<String>> members;
     private final Function<ShipRequest, Optional<ShipAnswer>> preloads;
 
+    private final Optional<Notes> notes;
+
+    /** What a node knows of logs beyond the replicas that it has. */
+    public interface Notes {
+        /** Answers the text of a {@link NoteLink}. It may block. */
+        ShipAnswer answer(ShardId shard, String text);
+
+        /** Returns the history of the newest promotion that is known under a shard's name, or {@link LogHistory#NONE}. */
+        LogHistory lastPromotion(ShardId shard);
+    }
+
     /** @param preloads take what is for a shard that is not founded yet; empty if there is no such shard */
     public ShipService(ShardDirectory shards, Function<ShipRequest, Optional<ShipAnswer>> preloads) {
         this(shards, preloads, shard -> List.of());
@@ -55,6 +67,17 @@ public final class ShipService implements BindableService {
             StreamLimits limits,
             Function<ShipRequest, Optional<ShipAnswer>> preloads,
             Function<ShardId, List<String>> members) {
+        this(shards, limits, preloads, members, Optional.empty());
+    }
+
+    /** @param notes if empty, notes are refused */
+    public ShipService(
+            ShardDirectory shards,
+            StreamLimits limits,
+            Function<ShipRequest, Optional<ShipAnswer>> preloads,
+            Function<ShardId, List<String>> members,
+            Optional<Notes> notes) {
+        this.notes = notes;
         this.maxUncompressedBytes = limits.maxInboundBytes();
         this.decoding = new Semaphore(maxUncompressedBytes, true);
         this.members = members;
@@ -82,6 +105,10 @@ public final class ShipService implements BindableService {
     }
 
     private CompletableFuture<ShipAnswer> deliver(ShipRequest request) {
+        Optional<String> note = NoteLink.textOf(request);
+        if (note.isPresent() && notes.isPresent()) {
+            return CompletableFuture.completedFuture(notes.get().answer(request.shard(), note.get()));
+        }
         Optional<HostedShard> shard = shards.find(request.shard());
         if (shard.filter(found -> found.ordering() == Ordering.PER_ORIGIN).isPresent()) {
             return CompletableFuture.completedFuture(ShipAnswer.refused(
@@ -93,7 +120,7 @@ public final class ShipService implements BindableService {
                 : CompletableFuture.completedFuture(preloads.apply(request).orElseGet(() -> notHere(request.shard())));
     }
 
-    /** Names a random member, because any one may be down. */
+    /** Names a random member, because any one may be down. The history fences a primary whose successor has moved or was removed. */
     private ShipAnswer notHere(ShardId shard) {
         List<String> others = members.apply(shard);
         String next =
@@ -105,7 +132,7 @@ public final class ShipService implements BindableService {
                 Lsn.ZERO,
                 0,
                 false,
-                LogHistory.NONE);
+                notes.map(known -> known.lastPromotion(shard)).orElse(LogHistory.NONE));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ForkSearch;
 import io.quorate.wal.ship.ForkSearch.Bounds;
 import io.quorate.wal.ship.ForkSearch.Match;
@@ -33,7 +34,7 @@ final class ForkFinder {
         this.connect = connect;
     }
 
-    LogFork find() {
+    LogFork find(Optional<ShipTarget> successor) {
         Lsn end = min(shard.status().applied(), promotion);
         List<SlotSource> standbys = shard.slots().stream()
                 .map(SlotStatus::slot)
@@ -49,6 +50,14 @@ final class ForkFinder {
                             bounds.get(), List.of(standby), "one of the logs no longer has the entries at the fork");
                 }
             }
+        }
+        Optional<Bounds> elsewhere = successor.flatMap(target -> target.addresses().stream()
+                .map(address -> search(new SlotSource(shard, "successor", target.toString()), target, address, end))
+                .filter(Optional::isPresent)
+                .findFirst()
+                .orElse(Optional.empty()));
+        if (elsewhere.isPresent()) {
+            return narrowed(elsewhere.get(), standbys, "one of the logs no longer has the entries at the fork");
         }
         return narrowed(
                 new Bounds(Lsn.ZERO, end),
@@ -72,7 +81,8 @@ final class ForkFinder {
 
     private int checksumIn(ShipAnswer answer) {
         LogHistory own = shard.shipping().standing().history();
-        if (!own.isContinuedBy(answer.history())
+        if (answer.refusal().equals(Optional.of(RejectReason.UNKNOWN_SHARD))
+                || !own.isContinuedBy(answer.history())
                 || !answer.history().lives().get(own.life()).after().equals(promotion)) {
             throw new StandbyLostException("it does not serve the successor");
         }

@@ -3,6 +3,7 @@ package io.quorate.statemachine.ship;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShipAnswer;
@@ -93,7 +94,9 @@ final class PromotionWatch implements Runnable, SlotSender {
             ShipAnswer answer = new ShipWindow(link, (taken, after) -> {}).ask(source.greeting(target));
             fenceIfPromoted(source, answer);
             return Optional.of(answer.leader())
-                    .filter(member -> !member.isEmpty() && answer.history().life() == 0 && !ShipTarget.isHttp(address));
+                    .filter(member -> !member.isEmpty()
+                            && answer.refusal().equals(Optional.of(RejectReason.UNKNOWN_SHARD))
+                            && !ShipTarget.isHttp(address));
         } catch (StandbyLostException e) {
             log.debug("[{}] {} does not say whether it was promoted: {}", source.name(), address, e.getMessage());
         } catch (RuntimeException e) {

@@ -2,6 +2,7 @@ package io.quorate.statemachine.ship;
 
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
@@ -38,6 +39,7 @@ final class StandbyShipper extends RetryingSender {
 
     private final ShipTarget target;
     private final Function<String, StandbyLink> connect;
+    private final StandbyShippers.Introductions introductions;
     private final StandbyNews news;
     private final BatchFit fit;
 
@@ -61,11 +63,17 @@ final class StandbyShipper extends RetryingSender {
     /** As {@link SlotSource#worthConfirming}. */
     private long worthConfirming;
 
-    StandbyShipper(SlotSource source, Function<String, StandbyLink> connect, Backoff backoff, long seed) {
+    StandbyShipper(
+            SlotSource source,
+            Function<String, StandbyLink> connect,
+            StandbyShippers.Introductions introductions,
+            Backoff backoff,
+            long seed) {
         super(source, ShardShipping.Receiver.STANDBY, backoff, seed);
         this.target = ShipTarget.parse(source.target());
         this.fit = new BatchFit(target.batching());
         this.connect = connect;
+        this.introductions = introductions;
         this.news = new StandbyNews(source.shard());
     }
 
@@ -133,6 +141,7 @@ final class StandbyShipper extends RetryingSender {
             throw new StandbyRefusedException(diverged.get());
         }
         Duration after = Duration.ofNanos(System.nanoTime() - begin);
+        introduce(greeting);
         compareLast(new ShipWindow(link, (answer, took) -> {}, Optional.of(() -> ping(address))), start.applied());
         requireSameLast(greeting, start);
         if (start.applied().value() == 0 && source.isGuarded()) {
@@ -149,6 +158,18 @@ final class StandbyShipper extends RetryingSender {
         }
         send(new ShipWindow(link, this::taken, Optional.of(() -> ping(address))), start);
         return Optional.empty();
+    }
+
+    /** A sender whose slot has just been dropped must not undo the detachment. */
+    private void introduce(ShipWindow window) {
+        ShardId standby = target.shard().orElse(source.shard().descriptor().shard());
+        if (source.current().isPresent()) {
+            introductions.introduce(
+                    source.shard(),
+                    source.slot(),
+                    target,
+                    text -> NoteLink.replyOf(window.ask(NoteLink.request(standby, text))));
+        }
     }
 
     /** An empty standby does not know that this primary may hold a lease, and would let itself be promoted beside it. */

@@ -39,6 +39,13 @@ public final class StandbyShippers implements AutoCloseable {
     private final RandomGenerator random;
     private final Map<Key, SlotSender> running = new HashMap<>();
     private boolean closed;
+    private volatile Introductions introductions = (primary, slot, target, ask) -> {};
+
+    /** Tells a standby who its primary is, on each new connection and before any entry. */
+    public interface Introductions {
+        /** @param ask sends the text of a {@link NoteLink} */
+        void introduce(HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask);
+    }
 
     /**
      * @param tls for connections to standbys, which take the certificates of this cluster
@@ -55,6 +62,16 @@ public final class StandbyShippers implements AutoCloseable {
         this.connect = address ->
                 ShipTarget.isHttp(address) ? http.apply(address) : new GrpcStandbyLink(address, tls, Optional.empty());
         this.random = random;
+    }
+
+    /** Applies to the senders that start from now on. */
+    public void introduceWith(Introductions next) {
+        introductions = next;
+    }
+
+    /** Returns a link for notes, which connects at its first use. */
+    public NoteLink noteLink(String address) {
+        return new NoteLink(() -> connect.apply(address));
     }
 
     /** Begins and ends what the slots of these shards ask for. */
@@ -98,11 +115,12 @@ public final class StandbyShippers implements AutoCloseable {
      * Finds where the log of a former primary left that of its successor. Blocking.
      *
      * @param promotion the last entry that the successor had when it was promoted
+     * @param successor where it is, if that is known apart from the slots
      * @throws ReadUnavailableException if this node cannot read the shard's log as its leader now
      */
-    public LogFork findFork(HostedShard shard, Lsn promotion) {
+    public LogFork findFork(HostedShard shard, Lsn promotion, Optional<ShipTarget> successor) {
         try {
-            return new ForkFinder(shard, promotion, connect).find();
+            return new ForkFinder(shard, promotion, connect).find(successor);
         } catch (StandbyLostException e) {
             throw new ReadUnavailableException(RejectReason.UNAVAILABLE, e.getMessage());
         }
@@ -150,7 +168,7 @@ public final class StandbyShippers implements AutoCloseable {
         if (ArchiveTarget.isOne(source.target())) {
             sender = new Archiver(source, config.archives(), BACKOFF, random.nextLong());
         } else if (condition == Slot.Condition.ACTIVE) {
-            sender = new StandbyShipper(source, connect, BACKOFF, random.nextLong());
+            sender = new StandbyShipper(source, connect, introductions, BACKOFF, random.nextLong());
         } else {
             sender = new PromotionWatch(source, connect);
         }

@@ -14,6 +14,11 @@ public interface ShardFencing {
     /** Changes the guard, on the leader. The outcome is {@code Rejected} if the guard is not the expected one. */
     CompletableFuture<AppendOutcome> change(ShardGuard.Swap swap, Duration timeout);
 
+    /** Keeps this leader of a standby from taking its primary's silence for a failure, until the primary is heard again. */
+    default void stopWaitingForPrimary() {
+        throw new UnsupportedOperationException(getClass().getName() + " waits for no primary");
+    }
+
     /** A linearizable read barrier that also passes on a standby and on a fenced primary. */
     CompletableFuture<Void> catchUp(Duration timeout);
 

@@ -38,6 +38,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String COPY = "NODE.copy";
     private static final String LOCK = "LOCK";
     private static final String REMOVED = "REMOVED";
+    private static final String FORMER = "former-";
     /** What may lie in a directory that is formatted: leftovers of a format that was interrupted, and what mkfs puts there. */
     private static final Set<String> NOTHING =
             Set.of(LOCK, NODE + ".tmp", PlaceFile.NAME, PlaceFile.NAME + ".tmp", "lost+found");
@@ -262,6 +263,32 @@ public final class NodeDirectory implements AutoCloseable {
             throw unusable(path, e);
         }
         identity = joined;
+    }
+
+    /**
+     * Makes this a new node in no cluster, unless it is in none. The files of its cluster move to the directory {@code former-CLUSTER}, and
+     * a call after a crash continues with that.
+     *
+     * @param kept the names of further files that stay
+     */
+    public synchronized void leaveCluster(Set<String> kept, RandomGenerator random) throws IOException {
+        if (identity.cluster().isEmpty()) {
+            return;
+        }
+        Path former = path.resolve(FORMER + identity.cluster().get());
+        DurableFiles.createDirectories(former);
+        try (Stream<Path> content = Files.list(path)) {
+            for (Path file : content.toList()) {
+                String name = file.getFileName().toString();
+                if (!name.equals(NODE) && !name.startsWith(FORMER) && !NOTHING.contains(name) && !kept.contains(name)) {
+                    DurableFiles.move(file, former.resolve(name));
+                }
+            }
+        }
+        DurableFiles.syncDirectory(path);
+        NodeIdentity fresh = new NodeIdentity(identity.node(), drawIncarnation(random), Optional.empty());
+        write(path.resolve(NODE), fresh);
+        identity = fresh;
     }
 
     /**

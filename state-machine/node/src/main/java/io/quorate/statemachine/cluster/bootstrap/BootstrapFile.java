@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** The file {@code BOOTSTRAP} in a data directory. Its one line is {@code 1 forming CLUSTER} or {@code 1 exists CLUSTER}. */
 record BootstrapFile(ClusterId cluster, boolean exists) {
 
-    private static final String NAME = "BOOTSTRAP";
+    static final String NAME = "BOOTSTRAP";
     private static final Pattern LINE =
             Pattern.compile("1 (forming|exists) ([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\\s*");
 

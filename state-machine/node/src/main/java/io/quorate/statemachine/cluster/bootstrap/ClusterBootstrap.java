@@ -47,6 +47,10 @@ public final class ClusterBootstrap implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ClusterBootstrap.class);
     private static final long RETRY_MILLIS = 250;
+
+    /** An older cluster greets the address of a silent node a few times in this period, and so claims it before it forms another. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final BootstrapPlan plan;
@@ -58,6 +62,7 @@ public final class ClusterBootstrap implements AutoCloseable {
     private final ScheduledExecutorService worker;
 
     private volatile Optional<BootstrapFile> recorded = Optional.empty();
+    private volatile long startedNanos;
     private volatile String progress = "the initial peers have not answered yet";
     private volatile Optional<String> problem = Optional.empty();
 
@@ -82,6 +87,7 @@ public final class ClusterBootstrap implements AutoCloseable {
     }
 
     public void start() {
+        startedNanos = System.nanoTime();
         PeriodicWork.start(worker, "[" + name + "] the bootstrap", this::attempt, RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -108,6 +114,14 @@ public final class ClusterBootstrap implements AutoCloseable {
                 .map(cluster -> "cluster " + cluster + " exists already, so this node forms no other. Add it with"
                         + " 'quorate peers add', or with 'quorate nodes replace' if it has lost its disk")
                 .orElse(progress);
+    }
+
+    /** Records that an older cluster exists, and ends the work. Returns the cluster that this node had agreed to form, if any. */
+    public synchronized Optional<ClusterId> abandonFor(ClusterId older) throws IOException {
+        Optional<ClusterId> forming = state().forming();
+        record(new BootstrapFile(older, true));
+        close();
+        return forming;
     }
 
     /** Returns an obstacle that needs an operator. */
@@ -168,6 +182,9 @@ public final class ClusterBootstrap implements AutoCloseable {
             report(
                     "this node is none of the initial peers " + plan.peers() + ", so it waits for 'quorate peers add'",
                     false);
+            return;
+        }
+        if (recorded.isEmpty() && System.nanoTime() - startedNanos < GRACE.toNanos()) {
             return;
         }
         ClusterId cluster = ClusterFounding.idOf(peers);

@@ -158,7 +158,10 @@ public final class LogOps {
     /** @param successor the history of the shard that took its place */
     public record Demote(ShardId shard, Optional<Boolean> forGood, Optional<Bytes> successor) implements ShardRequest {}
 
-    public record Fork(Lsn common, @OrNull Optional<String> doubt) {}
+    public record Fork(
+            Lsn common,
+            @OrNull Optional<String> doubt,
+            @IfSet boolean successorRemoved) {}
 
     public record Snapshot(long id) {}
 

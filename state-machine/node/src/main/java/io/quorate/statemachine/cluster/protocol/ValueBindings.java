@@ -36,6 +36,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionRange;
 import io.quorate.wal.recovery.SurvivingReplica;
+import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
 import java.time.Duration;
@@ -83,6 +84,7 @@ final class ValueBindings {
         bind(ReplicaRoster.class, JsonNode.class, RosterJson::write, RosterJson::read);
         bind(Route.class, JsonNode.class, RouteJson::write, RouteJson::read);
         bind(Duration.class, Long.class, Duration::toMillis, Duration::ofMillis);
+        bind(LogHistory.class, Bytes.class, LogHistory::encode, LogHistory::decode);
         bind(ClusterFacts.class, Bytes.class, FactsCodec::encode, FactsCodec::decode);
         bind(SurvivingReplica.class, SurvivorForm.class, SurvivorForm::of, SurvivorForm::value);
         module.addAbstractTypeMapping(Set.class, LinkedHashSet.class);

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.cluster.verdict;
 
-import java.util.stream.Stream;
-import java.util.List;
-import io.quorate.statemachine.cluster.status.ReportedFinding;
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.status.NextAction;
+import io.quorate.statemachine.cluster.status.ReportedFinding;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Something that is wrong with a cluster.
@@ -62,6 +62,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         STANDBY_STOPPED(Severity.WARNING, "Run 'quorate standby list'."),
         ARCHIVE_STOPPED(Severity.WARNING, "Repair the archive's storage or slot, or start it again at the primary."),
         ARBITER_PROBLEM(Severity.WARNING, "Run 'quorate standby arbiter status'."),
+        RESTORE_FENCED(Severity.WARNING, "Remove it if the other side serves; otherwise promote it."),
         HANDOVER_UNFINISHED(Severity.WARNING, "Repeat the command, or add --abort."),
         SHARD_CREATING(Severity.WARNING, "If it lasts, start its nodes or remove the shard."),
         SHARD_AT_RISK(Severity.WARNING, "Repair its other replicas before you stop another node."),

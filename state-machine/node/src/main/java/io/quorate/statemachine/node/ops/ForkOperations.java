@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.LogFork;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ShardId;
@@ -18,15 +19,21 @@ public final class ForkOperations {
     private ForkOperations() {}
 
     /** Answers {@code {shard}} with {@code common} and {@code doubt?}, on the former primary's leader. */
-    static LogOps.Fork answer(HostedShard shard, StandbyShippers shippers) {
+    static LogOps.Fork answer(
+            HostedShard shard, StandbyShippers shippers, Optional<LineageKeeper.Successor> successor) {
         VersionOperations.checkLeads(shard);
         Lsn promotion = shard.shipping()
                 .standing()
                 .fork()
                 .orElseThrow(() -> noSuccessor(shard.descriptor().shard()));
         try {
-            LogFork fork = shippers.findFork(shard, promotion);
-            return new LogOps.Fork(fork.common(), fork.doubt());
+            LogFork fork = shippers.findFork(shard, promotion, successor.map(LineageKeeper.Successor::target));
+            boolean removed = successor.filter(it -> !it.intact()).isPresent();
+            return successor
+                    .filter(it -> it.common().compareTo(fork.common()) < 0)
+                    .map(it -> new LogOps.Fork(
+                            it.common(), Optional.of(it.side() + " has left this log on another timeline"), removed))
+                    .orElse(new LogOps.Fork(fork.common(), fork.doubt(), removed));
         } catch (ReadUnavailableException e) {
             throw new AdminException("NOT_LEADER", e.getMessage(), e);
         }
@@ -35,7 +42,7 @@ public final class ForkOperations {
     public static LogFork ask(ClusterCalls calls, ShardId shard) {
         try {
             LogOps.Fork fork = calls.onLeader(LogOps.FORK, new LogOps.Of(shard));
-            return new LogFork(fork.common(), fork.doubt());
+            return new LogFork(fork.common(), fork.doubt(), fork.successorRemoved());
         } catch (AdminException e) {
             if (!e.error().equals("UNKNOWN_OPERATION")) {
                 throw e;

@@ -2,6 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.identity.NodeIdentity;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.membership.MembershipService;
@@ -28,6 +29,11 @@ public interface LocalNode {
 
     /** Why it has not begun to serve although it is part of a cluster. */
     default Optional<String> startFailure() {
+        return Optional.empty();
+    }
+
+    /** Returns its record of primaries and their successors, while it serves. */
+    default Optional<LineageKeeper> lineage() {
         return Optional.empty();
     }
 

@@ -135,6 +135,7 @@ public final class NodeOperations implements AdminHandler {
         serveMetadata();
         serveReplicas(preloads);
         serveLogs(shippers);
+        LineageOperations.addTo(this, node);
     }
 
     private void serveMetadata() {
@@ -201,15 +202,24 @@ public final class NodeOperations implements AdminHandler {
         serve(LogOps.VERSIONS, request -> VersionOperations.survey(shard(request)));
         onShard(LogOps.RAISE, VersionOperations::raise);
         serve(LogOps.SLOTS, request -> new LogOps.Slots(SlotOperations.list(shard(request))));
-        onShard(LogOps.CHANGE_SLOT, SlotOperations::change);
+        onShard(
+                LogOps.CHANGE_SLOT,
+                (shard, request, timeout) -> SlotOperations.change(shard, request, timeout, node.lineage()));
         onShard(LogOps.OBJECTS, ObjectOperations::list);
         onShard(LogOps.CHANGE_OBJECT, ObjectOperations::change);
-        onShard(LogOps.PROMOTE, StandbyOperations::promote);
+        onShard(
+                LogOps.PROMOTE,
+                (shard, request, timeout) -> StandbyOperations.promote(shard, request, timeout, node.lineage()));
         onShard(LogOps.DEMOTE, StandbyOperations::demote);
         onShard(HandOverOps.STATE, (shard, request, timeout) -> HandOverOperations.state(shard, timeout));
         onShard(HandOverOps.INHERIT, HandOverOperations::inherit);
         onShard(HandOverOps.CHANGE_KEYS, HandOverOperations::changeKeys);
-        serve(LogOps.FORK, request -> ForkOperations.answer(shard(request), shippers));
+        serve(
+                LogOps.FORK,
+                request -> ForkOperations.answer(
+                        shard(request),
+                        shippers,
+                        node.lineage().flatMap(lineage -> lineage.successorOf(shard(request)))));
         SnapshotOperations snapshots = new SnapshotOperations();
         onShard(LogOps.BEGIN_SNAPSHOT, (shard, request, timeout) -> snapshots.begin(shard, timeout));
         serve(LogOps.READ_SNAPSHOT, snapshots::read);
@@ -328,7 +338,7 @@ public final class NodeOperations implements AdminHandler {
                 : text.substring(0, MOST_AUDITED) + "... (" + text.length() + " characters)";
     }
 
-    private NodeOps.Hello hello() {
+    NodeOps.Hello hello() {
         NodeIdentity self = node.identity();
         return new NodeOps.Hello(
                 VersionSupport.FEATURE_LEVELS,
@@ -510,6 +520,7 @@ public final class NodeOperations implements AdminHandler {
     private ShardOps.Closed closeShard(ShardDescriptor descriptor, Optional<Long> absentAt, JsonNode call) {
         AdminRecipient.checkUnambiguous(call, shards().addresses().nodesAt(node.address()));
         ShardId shard = descriptor.shard();
+        node.lineage().ifPresent(lineage -> shards().find(shard).ifPresent(lineage::record));
         absentAt.ifPresent(index -> shards().find(shard).ifPresent(replica -> checkNotReadmitted(replica, index)));
         try {
             shards().remove(descriptor);

@@ -3,15 +3,16 @@ package io.quorate.statemachine.node.ops;
 import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
 import static io.quorate.statemachine.cluster.status.NextAction.run;
 
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.ArchiveTarget;
@@ -144,17 +145,13 @@ public final class ProtectionLapses {
         return lapses;
     }
 
-    private static List<Lapse> lapsesOf(HostedShard shard) {
+    private List<Lapse> lapsesOf(HostedShard shard) {
         ShardId id = shard.descriptor().shard();
         Standing standing = shard.shipping().standing();
         List<Lapse> lapses = new ArrayList<>();
         if (standing.fork().isPresent()) {
             if (!standing.succeeded()) {
-                lapses.add(new Lapse(
-                        id,
-                        "standby",
-                        "a standby took its place, and it does not follow that yet (run 'quorate standby rejoin')",
-                        List.of(WAIT, run("standby", "rejoin", id.value(), "--save", "{file}"))));
+                lapses.add(replaced(shard));
             }
             return lapses;
         }
@@ -167,12 +164,11 @@ public final class ProtectionLapses {
                                 + " ends with its former primary (run 'quorate archive start' or 'stop' here)",
                         List.of(run("archive", "start", id.value(), "{place}")))));
         if (standing.guard().equals(ShardGuard.IN_DOUBT)) {
-            lapses.add(
-                    new Lapse(
-                            id,
-                            "arbiter",
-                            "this standby has lost its arbiter (run 'quorate standby arbiter set' at its primary, or 'remove' at both)",
-                            List.of(WAIT, run("standby", "arbiter", "remove", id.value()))));
+            lapses.add(new Lapse(
+                    id,
+                    "arbiter",
+                    "this standby has lost its arbiter (run 'quorate standby arbiter set' at its primary, or 'remove' at both)",
+                    List.of(WAIT, run("standby", "arbiter", "remove", id.value()))));
         } else if (shard.shipping().fencing().problems() > 0) {
             lapses.add(new Lapse(id, "arbiter", "its arbiter has a problem (run 'quorate standby arbiter status')"));
         }
@@ -181,9 +177,30 @@ public final class ProtectionLapses {
                 .filter(slot -> !slot.target().isEmpty())
                 .forEach(slot -> problemOf(shard, slot).ifPresent(why -> {
                     String kind = ArchiveTarget.isOne(slot.target()) ? "archive" : "standby";
-                    lapses.add(new Lapse(id, kind, kind + " '" + slot.name() + "' receives nothing: " + why, stepsFor(id, slot)));
+                    lapses.add(new Lapse(
+                            id, kind, kind + " '" + slot.name() + "' receives nothing: " + why, stepsFor(id, slot)));
                 }));
         return lapses;
+    }
+
+    private Lapse replaced(HostedShard shard) {
+        ShardId id = shard.descriptor().shard();
+        NextAction promote = NextAction.giveUp("standby", "promote", id.value());
+        return node.lineage()
+                .flatMap(lineage -> lineage.successorOf(shard))
+                .filter(LineageKeeper.Successor::removed)
+                .map(successor -> new Lapse(
+                        id,
+                        "standby",
+                        successor.side()
+                                + " took its place, and was removed since; unless that was split or will be restored,"
+                                + " run 'quorate standby promote' to continue here without its writes",
+                        List.of(promote)))
+                .orElseGet(() -> new Lapse(
+                        id,
+                        "standby",
+                        "a standby took its place, and it does not follow that yet (run 'quorate standby rejoin')",
+                        List.of(WAIT, run("standby", "rejoin", id.value(), "--save", "{file}"), promote)));
     }
 
     private static List<NextAction> stepsFor(ShardId shard, Slot slot) {

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ShardId;
@@ -70,7 +71,8 @@ public final class SlotOperations {
         return text;
     }
 
-    static Logged change(HostedShard shard, LogOps.SlotChange request, Duration timeout) {
+    static Logged change(
+            HostedShard shard, LogOps.SlotChange request, Duration timeout, Optional<LineageKeeper> lineage) {
         VersionOperations.checkLeads(shard);
         SlotCommand command = DescriptorJson.parse(() -> new SlotCommand(
                 Operation.valueOf(request.operation().toUpperCase(Locale.ROOT)),
@@ -83,6 +85,9 @@ public final class SlotOperations {
         long lsn = outcome instanceof AppendOutcome.Committed logged && existsAsAsked(shard, command)
                 ? logged.lsn().value()
                 : VersionOperations.committed(outcome, "the slot was changed");
+        if (command.operation() == Operation.DROP) {
+            lineage.ifPresent(keeper -> keeper.dropped(shard, command.slot()));
+        }
         return new Logged(new Lsn(lsn));
     }
 

@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -20,12 +21,21 @@ import java.util.Optional;
 final class StandbyOperations {
     private StandbyOperations() {}
 
-    static Switchover promote(HostedShard shard, LogOps.Promote request, Duration timeout) {
+    static Switchover promote(
+            HostedShard shard, LogOps.Promote request, Duration timeout, Optional<LineageKeeper> lineage) {
         VersionOperations.checkLeads(shard);
+        if (request.besides()) {
+            lineage.flatMap(keeper -> keeper.holdRestored(shard)).ifPresent(why -> {
+                throw new AdminException(LineageOperations.RESTORE_FENCED, why);
+            });
+        }
         Optional<PrimaryNews> primary = shard.shipping().primary();
         boolean diverged = shard.shipping().standing().diverged();
         long lsn = VersionOperations.committed(
                 shard.shipping().promote(request.besides(), timeout).join(), "the standby was promoted");
+        if (!request.besides()) {
+            lineage.ifPresent(keeper -> keeper.promoted(shard));
+        }
         return report(shard, lsn, Optional.of(diverged), primary);
     }
 

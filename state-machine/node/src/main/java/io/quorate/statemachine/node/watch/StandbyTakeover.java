@@ -19,6 +19,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ public final class StandbyTakeover implements AutoCloseable {
     private final Duration after;
     private final LongSupplier nanoTime;
     private volatile boolean closed;
+    private volatile Consumer<HostedShard> promoted = shard -> {};
     /** Groups that are being promoted, or were in vain a moment ago. */
     private final Set<UUID> tried = ConcurrentHashMap.newKeySet();
 
@@ -51,9 +53,10 @@ public final class StandbyTakeover implements AutoCloseable {
         this.awakeNanos = lookedNanos;
     }
 
-    /** Checks the host's shards until either is closed. */
-    public void start(ShardHost host) {
+    /** Checks the host's shards until either is closed. The listener hears of each promotion on a worker. */
+    public void start(ShardHost host, Consumer<HostedShard> listener) {
         NodeExecutors threads = host.executors();
+        promoted = shard -> threads.workers().execute(() -> listener.accept(shard));
         String name = "the look after silent primaries";
         PeriodicWork.handOff(
                 threads.scheduler(),
@@ -100,6 +103,9 @@ public final class StandbyTakeover implements AutoCloseable {
     private void promote(HostedShard shard, Duration silence) {
         Optional<PrimaryNews> primary = shard.shipping().primary();
         shard.shipping().promote(false, TIMEOUT).whenComplete((outcome, bug) -> {
+            if (outcome instanceof AppendOutcome.Committed) {
+                promoted.accept(shard);
+            }
             tell(shard.descriptor().shard(), silence, primary, outcome, bug);
             CompletableFuture.delayedExecutor(AGAIN_SECONDS, TimeUnit.SECONDS)
                     .execute(() -> tried.remove(shard.descriptor().groupId()));

@@ -51,6 +51,14 @@ public final class AddressBook {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** Returns when a peer that was not removed took its address, by its own clock; 0 if that is not known. */
+    public long sinceMillis(PeerId peer) {
+        return claimOf(peer)
+                .filter(claim -> !claim.isRemoved())
+                .map(AddressClaim::version)
+                .orElse(0L);
+    }
+
     /** Returns a number that rises after each change. */
     public long revision() {
         return revision.get();

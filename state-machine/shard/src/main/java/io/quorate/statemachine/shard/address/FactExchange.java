@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -58,6 +59,8 @@ public final class FactExchange implements PeerTransport.Receiver {
     private final Runnable changed;
     private final Map<String, PeerId> rivals = new ConcurrentHashMap<>();
 
+    private final Set<String> silent = ConcurrentHashMap.newKeySet();
+
     /** This and the next two fields are guarded by this. */
     private final ExchangeSchedule schedule = new ExchangeSchedule(MAX_BACKOFF_TICKS);
 
@@ -65,6 +68,7 @@ public final class FactExchange implements PeerTransport.Receiver {
     private long ticks;
     private volatile CompletableFuture<Void> survey = CompletableFuture.completedFuture(null);
     private volatile long awakeAtNanos;
+    private final AtomicLong surveys = new AtomicLong();
 
     /** @param changed runs after new facts have arrived, and must not block */
     public FactExchange(
@@ -80,6 +84,7 @@ public final class FactExchange implements PeerTransport.Receiver {
     /** Asks all these nodes. The result completes when each has answered or failed, and until then this node is not informed. */
     public synchronized CompletableFuture<Void> survey(Set<String> addresses) {
         contacts = addresses;
+        surveys.incrementAndGet();
         survey = CompletableFuture.allOf(addresses.stream().map(this::compare).toArray(CompletableFuture<?>[]::new));
         awakeAtNanos = nanoTime.getAsLong();
         return survey.copy();
@@ -91,6 +96,11 @@ public final class FactExchange implements PeerTransport.Receiver {
             noteAwake();
         }
         return survey.isDone();
+    }
+
+    /** Returns how often this node has begun to ask all others. */
+    public long surveys() {
+        return surveys.get();
     }
 
     /** Notes that the process runs. Call it at least once a second. */
@@ -124,6 +134,11 @@ public final class FactExchange implements PeerTransport.Receiver {
         schedule.ended(address, answered);
     }
 
+    /** Returns the addresses at which the last call has failed. */
+    public Set<String> silent() {
+        return Set.copyOf(silent);
+    }
+
     /** Returns the running peers that were declared lost here, and have themselves recovered the cluster without this node. */
     public Set<PeerId> rivals() {
         return new TreeSet<>(rivals.values());
@@ -138,6 +153,11 @@ public final class FactExchange implements PeerTransport.Receiver {
                 .handle((answer, failure) -> {
                     rivals.compute(
                             address, (key, before) -> failure == null && isRival(answer) ? answer.sender() : null);
+                    if (failure == null) {
+                        silent.remove(address);
+                    } else {
+                        silent.add(address);
+                    }
                     return failure == null;
                 });
     }

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 
 /**
  * Applies the {@link Ruling} to this node's replicas, on all engines. A host that advertises no address has no facts, so its replicas
@@ -41,6 +42,7 @@ public final class NodeAuthority {
     private final FactStore store;
     private final FactExchange exchange;
     private final StaleReplicas stale;
+    private volatile Function<HostedShard, Optional<String>> restriction = replica -> Optional.empty();
 
     NodeAuthority(ShardHost host) {
         this.host = host;
@@ -153,8 +155,22 @@ public final class NodeAuthority {
                     cleared.set(known);
                 }
             }
-            return Optional.empty();
+            return restriction.apply(replica);
         };
+    }
+
+    /** Adds a reason for which a replica must not serve. It is asked before every read and write, so it must be quick. */
+    public synchronized void restrict(Function<HostedShard, Optional<String>> refusal) {
+        Function<HostedShard, Optional<String>> earlier = restriction;
+        restriction = replica -> {
+            Optional<String> first = earlier.apply(replica);
+            return first.isPresent() ? first : refusal.apply(replica);
+        };
+    }
+
+    /** Returns a number that rises when the node starts, and when it resumes after a suspension. */
+    public long awakenings() {
+        return exchange.surveys();
     }
 
     /** Returns a shard's present members, as far as this node knows them and their addresses. Their roles are not known. */

@@ -403,6 +403,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return addresses;
     }
 
+    /** Returns the addresses at which no node of this cluster answered the last greeting or exchange of facts. */
+    public Set<String> silentAddresses() {
+        return alone.silentAddresses();
+    }
+
     /** Returns what fills the address book; empty if this host advertises no address. */
     public Optional<AddressExchange> addressExchange() {
         return alone.exchange();

@@ -16,6 +16,7 @@ import java.io.InterruptedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -205,6 +206,12 @@ final class SoleProcess implements AddressExchange.Owner {
 
     Optional<String> lossNotice() {
         return refusal.filter(identity.declaredLost()::equals);
+    }
+
+    Set<String> silentAddresses() {
+        Set<String> silent = new HashSet<>(identity.silent());
+        silent.addAll(authority.exchange().silent());
+        return silent;
     }
 
     RecoveryFile recovery() {

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -66,6 +67,7 @@ public final class IdentityWatch {
     private final Life life;
     private final Supplier<Collection<Peer>> members;
     private final Greeter greeter;
+    private final Set<String> silent = ConcurrentHashMap.newKeySet();
     /** Of other members, by incarnation: the process that answered at their address last. */
     private final Map<Incarnation, Long> seen = new ConcurrentHashMap<>();
 
@@ -124,13 +126,28 @@ public final class IdentityWatch {
                 .retainAll(byAddress.values().stream()
                         .map(member -> member.id().incarnation())
                         .collect(Collectors.toSet()));
+        silent.retainAll(byAddress.keySet());
         List<CompletableFuture<?>> greetings = new ArrayList<>();
         byAddress
                 .values()
                 .forEach(member -> greetings.add(greeter.greet(member.address(), life)
+                        .whenComplete((answer, failure) -> note(member.address(), failure == null))
                         .thenAccept(answer -> judge(member, answer).ifPresent(refused))
                         .exceptionally(unreachable -> null)));
         return CompletableFuture.allOf(greetings.toArray(CompletableFuture[]::new));
+    }
+
+    private void note(String address, boolean answered) {
+        if (answered) {
+            silent.remove(address);
+        } else {
+            silent.add(address);
+        }
+    }
+
+    /** Returns the addresses of the members whose last greeting has failed. */
+    public Set<String> silent() {
+        return Set.copyOf(silent);
     }
 
     /** Completes with true if this very peer answers at its address; never fails. */

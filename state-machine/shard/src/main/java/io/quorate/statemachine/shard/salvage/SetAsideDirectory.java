@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class SetAsideDirectory {
+    /** The name of this directory in a data directory. */
+    public static final String NAME = "set-aside";
+
     static final String STATE = "state";
     static final String ENTRIES = "entries.jsonl";
 
@@ -42,7 +45,7 @@ public final class SetAsideDirectory {
     private final Path root;
 
     public SetAsideDirectory(Path dataDirectory) {
-        this.root = dataDirectory.resolve("set-aside");
+        this.root = dataDirectory.resolve(NAME);
     }
 
     /** Returns an empty directory in which to prepare a replica. The caller prepares one at a time. */

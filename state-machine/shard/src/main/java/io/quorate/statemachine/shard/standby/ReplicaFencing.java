@@ -55,6 +55,11 @@ public final class ReplicaFencing implements ShardFencing {
     }
 
     @Override
+    public void stopWaitingForPrimary() {
+        primary.dismiss();
+    }
+
+    @Override
     public CompletableFuture<Void> catchUp(Duration timeout) {
         return reads.catchUp(System.nanoTime() + timeout.toNanos());
     }

@@ -1,0 +1,191 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.wal.ship.FollowedLog;
+import io.quorate.wal.ship.ShardGuard;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A Raft primary on node a and its Paxos standby on node b are moved, removed and restored, and must never both end up writable. */
+@Tag("integration")
+class LineageTest {
+    private final List<String> addresses = MovableNodes.freeAddresses(4);
+    private final String atA = " --server " + addresses.get(0);
+    private final String atB = " --server " + addresses.get(1);
+    private final String atC = " --server " + addresses.get(2);
+
+    @TempDir
+    private Path directory;
+
+    private MovableNodes nodes;
+    private String restore;
+
+    @BeforeEach
+    void attachAStandby() throws IOException {
+        nodes = new MovableNodes(directory, Optional.empty());
+        restore = "backup restore " + directory.resolve("backups");
+        start("a");
+        start("b");
+        nodes.run("init --voters 1" + atA);
+        nodes.run("init --voters 1" + atB);
+        nodes.run("shards create s --replicas 1" + atA);
+        nodes.run("standby create s --replicas 1 --consensus paxos" + atB);
+        nodes.run("standby attach s " + addresses.get(1) + atA);
+        nodes.run("kv put s first shipped" + atA);
+        nodes.eventually("kv get s first --consistency eventual" + atB);
+    }
+
+    @AfterEach
+    void stopNodes() throws IOException {
+        nodes.close();
+    }
+
+    @Test
+    void aSuccessorThatHasMovedAndRestartedFencesItsPredecessor() throws IOException {
+        nodes.stop("a");
+        nodes.run("standby promote s --yes" + atB);
+        start("c");
+        nodes.run("nodes replace b " + addresses.get(2) + atB);
+        nodes.stop("b");
+        nodes.stop("c");
+        start("a");
+        nodes.eventually("kv put s unshipped acknowledged" + atA);
+
+        start("c");
+        awaitStandby("a");
+        nodes.eventually("kv put s second written" + atC);
+        Path saved = directory.resolve("saved");
+        assertThat(nodes.run("standby rejoin s --yes --json --save " + saved + atA))
+                .containsPattern("\"exact\" ?: ?true");
+        assertThat(saved).content().contains("unshipped").doesNotContain("first");
+    }
+
+    @Test
+    void aRemovedSuccessorFencesItsPredecessorBeforeThatTakesAWrite() throws IOException {
+        nodes.stop("a");
+        nodes.run("standby promote s --yes" + atB);
+        nodes.run("shards remove s --yes" + atB);
+        start("a");
+
+        assertThat(nodes.attempt("kv put s late refused" + atA).status()).isNotZero();
+        awaitFinding("was removed since", atA);
+        nodes.run("standby promote s --yes" + atA);
+        nodes.run("kv put s second written" + atA);
+    }
+
+    @Test
+    void onlyAStandbyThatHasHeardOfItsDetachmentIsPromotedAsACopy() throws IOException {
+        nodes.run("standby detach s --yes" + atA);
+        nodes.run("standby promote s --yes" + atB);
+        nodes.run("kv put s second written" + atA);
+        nodes.run("shards remove s --yes" + atB);
+        nodes.run("standby create s --replicas 1" + atB);
+        nodes.run("standby attach s " + addresses.get(1) + atA);
+        nodes.eventually("kv get s second --consistency eventual" + atB);
+        nodes.run("kv put s third written" + atA);
+
+        nodes.stop("b");
+        nodes.run("standby detach s --yes" + atA);
+        nodes.stop("a");
+        start("b");
+        nodes.run("standby promote s --yes" + atB);
+        start("a");
+        awaitStandby("a");
+    }
+
+    @Test
+    void aGuardedShardIsRestoredOnceItsStandbyHasStoodDown() throws IOException {
+        guardAndBackUp();
+        nodes.run("shards remove s --yes" + atA);
+        nodes.run(restore + " --only s" + atA);
+
+        assertThat(standing("b").guard()).isEqualTo(ShardGuard.ABSENT);
+        assertThat(standing("b").standby()).isTrue();
+        nodes.run("kv put s second written" + atA);
+        nodes.eventually("status" + atA);
+    }
+
+    @Test
+    void aGuardedShardWhoseStandbyIsSilentIsRestoredFencedUntilItIsPromoted() throws IOException {
+        guardAndBackUp();
+        nodes.stop("b");
+        nodes.run("shards remove s --yes" + atA);
+        assertRestoredFenced("had an arbiter", atA);
+
+        nodes.run("standby promote s --yes" + atA);
+        nodes.run("kv put s second written" + atA);
+        nodes.eventually("status" + atA);
+        start("b");
+        await().atMost(MovableNodes.TIMEOUT)
+                .until(() -> standing("b").history().life() > 0
+                        && standing("b").guard().isAbsent()
+                        && nodes.replica("b", "s").orElseThrow().status().leads());
+        assertThat(standing("b").standby()).isTrue();
+    }
+
+    @Test
+    void aBackupInAnotherClusterIsACopyWhileItsOriginalServesAndFencedOnceThatIsSuperseded() throws IOException {
+        nodes.run("backup create " + directory.resolve("backups") + atA);
+        start("c");
+        nodes.run("init --voters 1" + atC);
+        nodes.run(restore + atC);
+        nodes.stop("a");
+        nodes.run("standby promote s --yes" + atB);
+        nodes.run("kv put s second copy" + atC);
+
+        start("d");
+        String atD = " --server " + addresses.get(3);
+        nodes.run("init --voters 1" + atD);
+        assertRestoredFenced("was promoted in its place", atD);
+        nodes.run("kv put s second successor" + atB);
+
+        nodes.run("shards remove s --yes" + atC);
+        nodes.run(restore + " --only s --independent" + atC);
+        nodes.run("kv put s second copy" + atC);
+    }
+
+    private void guardAndBackUp() throws IOException {
+        start("c");
+        nodes.run("init --voters 1" + atC);
+        nodes.run("shards create arbiter --replicas 1" + atC);
+        nodes.run("standby arbiter set s " + addresses.get(2) + " --promote-after 10m" + atA);
+        nodes.run("backup create " + directory.resolve("backups") + atA);
+    }
+
+    private void assertRestoredFenced(String reason, String at) {
+        CommandRun run = nodes.attempt(restore + " --only s --timeout 60s" + at);
+        assertThat(run.status()).as("%s", run).isEqualTo(ExitCode.PARTLY.status());
+        assertThat(run.err()).contains(reason);
+        assertThat(nodes.attempt("kv put s late refused" + at).status()).isEqualTo(ExitCode.REFUSED.status());
+        awaitFinding("restore_fenced", at);
+    }
+
+    private void awaitFinding(String text, String at) {
+        await().atMost(MovableNodes.TIMEOUT).untilAsserted(() -> assertThat(
+                        nodes.attempt("status --json" + at).out())
+                .contains(text)
+                .containsPattern("\"standby\",\\s*\"promote\",\\s*\"s\""));
+    }
+
+    private void start(String node) throws IOException {
+        nodes.start(node, addresses.get(node.charAt(0) - 'a'), List.of());
+    }
+
+    private FollowedLog.Standing standing(String node) {
+        return nodes.replica(node, "s").orElseThrow().shipping().standing();
+    }
+
+    private void awaitStandby(String node) {
+        await().atMost(MovableNodes.TIMEOUT).until(() -> standing(node).fork().isPresent());
+    }
+}

@@ -1,0 +1,254 @@
+package io.quorate.statemachine.lineage;
+
+import io.quorate.topology.Peer;
+import io.quorate.wal.ship.LogHistory;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * What is known of the shards that share one log, in any cluster: a primary, its standbys, and their predecessors and restored copies.
+ * {@link #merge} is commutative, associative and idempotent. Pure.
+ *
+ * <p>A <em>stamp</em> is above all stamps that its author knew, and otherwise the author's wall clock. The clock thus orders only events
+ * that did not know of each other.
+ *
+ * @param copies the histories that begin with the promotion of a detached standby. Such a copy and its original do not fence each other
+ */
+public record Family(
+        List<Site> sites,
+        List<Presence> presences,
+        List<Link> links,
+        List<Promotion> promotions,
+        List<LogHistory> copies) {
+    public static final Family EMPTY = new Family(List.of(), List.of(), List.of(), List.of(), List.of());
+
+    /** The most addresses of a site or a link. */
+    static final int MAX_ADDRESSES = 64;
+
+    /** The addresses of the nodes of a side's cluster. */
+    public record Site(Side side, long stamp, List<String> addresses) {
+        public Site {
+            addresses =
+                    addresses.stream().distinct().sorted().limit(MAX_ADDRESSES).toList();
+            addresses.forEach(Peer::checkAddress);
+        }
+    }
+
+    /**
+     * The newest shard in which a side has held the log. Generations leave out recoveries.
+     *
+     * @param guarded whether the side had an arbiter when it last was a primary
+     * @param held whether the shard was restored, and was left a standby because another side may take writes
+     * @param removedUpTo the side's generations up to this one were removed; 0 if none was
+     */
+    public record Presence(Side side, long generation, long stamp, boolean guarded, boolean held, long removedUpTo) {
+        boolean isRemoved() {
+            return removedUpTo >= generation;
+        }
+
+        Presence removedUpTo(long last) {
+            return new Presence(side, generation, stamp, guarded, held, Math.max(removedUpTo, last));
+        }
+
+        private Presence merge(Presence other) {
+            Comparator<Presence> order = Comparator.comparingLong(Presence::generation)
+                    .thenComparingLong(Presence::stamp)
+                    .thenComparing(Presence::guarded)
+                    .thenComparing(Presence::held);
+            return BinaryOperator.maxBy(order).apply(this, other).removedUpTo(Math.max(removedUpTo, other.removedUpTo));
+        }
+    }
+
+    /** The stages of a {@link Link}, in their order. The names are stored. */
+    public enum Stage {
+        ATTACHED,
+        /** The primary has dropped the slot. Until the standby has heard that, its promotion still replaces the primary. */
+        DETACHING,
+        /** The standby has heard that its primary was removed or replaced, and will not promote itself. */
+        IDLE,
+        /** The standby has heard of its detachment, and has left the family. */
+        DETACHED
+    }
+
+    /**
+     * How a primary ships to a standby.
+     *
+     * @param generation of the primary, without recoveries
+     * @param addresses as the operator gave them, so they may be those of proxies or of HTTP ports
+     */
+    public record Attachment(Side primary, long generation, String slot, List<String> addresses) {
+        public Attachment {
+            addresses = addresses.stream().limit(MAX_ADDRESSES).toList();
+        }
+    }
+
+    /** A standby's newest attachment. */
+    public record Link(Side standby, long stamp, Attachment attachment, Stage stage) {
+        Link at(Stage next) {
+            return new Link(standby, stamp, attachment, next);
+        }
+
+        /** Returns true if the standby may still expect entries, and so may promote itself. */
+        boolean isArmed() {
+            return stage == Stage.ATTACHED || stage == Stage.DETACHING;
+        }
+    }
+
+    /** A side took the primary's place, in the last timeline of this history. */
+    public record Promotion(Side side, long generation, LogHistory history, long stamp) {
+        static final Comparator<Promotion> ORDER =
+                Comparator.comparingLong(Promotion::stamp).thenComparing(Promotion::toString);
+
+        public Promotion {
+            if (history.life() < 2) {
+                throw new IllegalArgumentException("a promotion needs two timelines, not " + history.life());
+            }
+        }
+    }
+
+    public Family {
+        sites = reduce(sites, Site::side, newest(Comparator.comparingLong(Site::stamp)));
+        presences = reduce(presences, Presence::side, Presence::merge);
+        links = reduce(
+                links,
+                Link::standby,
+                newest(Comparator.comparingLong(Link::stamp).thenComparing(Link::stage)));
+        copies = reduce(copies, copy -> copy, (one, other) -> one);
+        // Each new leader may record a promotion again, so the earliest record counts.
+        promotions = pruned(reduce(promotions, Promotion::history, BinaryOperator.minBy(Promotion.ORDER)), copies);
+    }
+
+    private static <T> BinaryOperator<T> newest(Comparator<T> order) {
+        return (one, other) -> one.equals(other)
+                ? one
+                : BinaryOperator.maxBy(order.thenComparing(Object::toString)).apply(one, other);
+    }
+
+    /** Keeps one item for each key, in an order that is the same on all nodes. */
+    private static <T> List<T> reduce(List<T> items, Function<T, Object> key, BinaryOperator<T> merge) {
+        Map<String, T> reduced = new TreeMap<>();
+        items.forEach(item -> reduced.merge(key.apply(item).toString(), item, merge));
+        return List.copyOf(reduced.values());
+    }
+
+    /** Drops the promotions that a later one of the same side includes, unless they overrule a copy. */
+    private static List<Promotion> pruned(List<Promotion> all, List<LogHistory> copies) {
+        return all.stream()
+                .filter(one -> copies.contains(one.history)
+                        || all.stream()
+                                .noneMatch(later -> later.side.equals(one.side)
+                                        && later.history.life() > one.history.life()
+                                        && Timelines.begins(later.history, one.history)))
+                .toList();
+    }
+
+    /** Returns this instance if the other one adds nothing. */
+    public Family merge(Family other) {
+        if (equals(other)) {
+            return this;
+        }
+        Family merged = new Family(
+                both(sites, other.sites),
+                both(presences, other.presences),
+                both(links, other.links),
+                both(promotions, other.promotions),
+                both(copies, other.copies));
+        return merged.equals(this) ? this : merged;
+    }
+
+    private static <T> List<T> both(List<T> one, List<T> other) {
+        return Stream.concat(one.stream(), other.stream()).toList();
+    }
+
+    Family with(Site site) {
+        return merge(new Family(List.of(site), List.of(), List.of(), List.of(), List.of()));
+    }
+
+    Family with(Presence presence) {
+        return merge(new Family(List.of(), List.of(presence), List.of(), List.of(), List.of()));
+    }
+
+    Family with(Link link) {
+        return merge(new Family(List.of(), List.of(), List.of(link), List.of(), List.of()));
+    }
+
+    Family with(Promotion promotion) {
+        return merge(new Family(List.of(), List.of(), List.of(), List.of(promotion), List.of()));
+    }
+
+    Family withCopy(LogHistory copy) {
+        return merge(new Family(List.of(), List.of(), List.of(), List.of(), List.of(copy)));
+    }
+
+    long nextStamp(long nowMillis) {
+        return Stream.of(
+                        sites.stream().map(Site::stamp),
+                        presences.stream().map(Presence::stamp),
+                        links.stream().map(Link::stamp),
+                        promotions.stream().map(Promotion::stamp))
+                .flatMap(stamps -> stamps)
+                .reduce(nowMillis, (next, stamp) -> Math.max(next, stamp + 1));
+    }
+
+    Optional<Site> siteOf(Side side) {
+        return sites.stream().filter(site -> site.side.equals(side)).findAny();
+    }
+
+    Optional<Presence> presenceOf(Side side) {
+        return presences.stream().filter(presence -> presence.side.equals(side)).findAny();
+    }
+
+    Optional<Link> linkOf(Side standby) {
+        return links.stream().filter(link -> link.standby.equals(standby)).findAny();
+    }
+
+    List<Link> linksFrom(Side primary) {
+        return links.stream()
+                .filter(link -> link.attachment.primary.equals(primary))
+                .toList();
+    }
+
+    /** Returns true if the side has heard of its detachment, and has neither shipped to another nor replaced one since. */
+    boolean isDetached(Side side) {
+        return linkOf(side)
+                .filter(own -> own.stage == Stage.DETACHED)
+                .filter(own -> linksFrom(side).stream().noneMatch(link -> link.stamp > own.stamp))
+                .filter(own -> promotions.stream().noneMatch(it -> it.side.equals(side) && it.stamp > own.stamp))
+                .isPresent();
+    }
+
+    /** Returns the sides in other clusters that this one must keep informed. */
+    List<Side> partnersOf(Side side) {
+        return siteOf(side).isEmpty() || isDetached(side)
+                ? List.of()
+                : sites.stream()
+                        .map(Site::side)
+                        .filter(other -> !other.cluster().equals(side.cluster()) && !isDetached(other))
+                        .toList();
+    }
+
+    List<String> addressesOf(Side side) {
+        return Stream.concat(
+                        linkOf(side).stream().flatMap(link -> link.attachment.addresses.stream()),
+                        siteOf(side).stream().flatMap(site -> site.addresses.stream()))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the promotions that concern a log with this history: all that no copy separates from it. */
+    List<Promotion> promotionsAround(LogHistory history) {
+        List<LogHistory> borders = copies.stream()
+                .filter(copy -> promotions.stream().noneMatch(promotion -> promotion.history.equals(copy)))
+                .toList();
+        return promotions.stream()
+                .filter(promotion -> borders.stream()
+                        .allMatch(copy -> Timelines.begins(history, copy) == Timelines.begins(promotion.history, copy)))
+                .toList();
+    }
+}

@@ -1,0 +1,182 @@
+package io.quorate.statemachine.lineage;
+
+import io.quorate.statemachine.lineage.Family.Attachment;
+import io.quorate.statemachine.lineage.Family.Link;
+import io.quorate.statemachine.lineage.Family.Presence;
+import io.quorate.statemachine.lineage.Family.Promotion;
+import io.quorate.statemachine.lineage.Family.Stage;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShardGuard;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A shard as one of its replicas sees it, with the rules for what it adds to its {@link Family} and what it may do. Pure.
+ *
+ * @param splitAfter its last entry, if it was split
+ */
+record FamilyMember(
+        ShardDescriptor descriptor, boolean standby, ShardGuard guard, LogHistory history, Optional<Lsn> splitAfter) {
+    /** Above every wall clock. The halves of a split cannot yield to a standby, so a promotion that did not know of the split must. */
+    private static final long SPLIT_STAMP = 1L << 52;
+
+    Side side() {
+        return new Side(descriptor.cluster(), descriptor.shard());
+    }
+
+    long generation() {
+        return descriptor.generation().created().value();
+    }
+
+    Optional<FamilyKey> key() {
+        return FamilyKey.of(descriptor.shard(), history);
+    }
+
+    /** Adds this shard's role, and its promotion if that is new. */
+    Family recordIn(Family family, long nowMillis) {
+        Family next = withSplit(withPresence(family, isHeld(family), nowMillis));
+        return unrecordedPromotion(family)
+                .map(promoted -> family.isDetached(side()) ? next.withCopy(promoted) : takeOver(next, nowMillis))
+                .orElse(next);
+    }
+
+    private Family withSplit(Family family) {
+        return splitAfter
+                .filter(last -> history.life() < LogHistory.MOST && !family.isDetached(side()))
+                .map(last -> history.promoted(descriptor.groupId(), last, false))
+                .map(halves -> family.with(new Promotion(side(), generation(), halves, family.nextStamp(SPLIT_STAMP))))
+                .orElse(family);
+    }
+
+    /** Records the last promotion as one that replaces the primary, even if the standby has heard of a detachment meanwhile. */
+    Family takeOver(Family family, long nowMillis) {
+        return Timelines.lastPromotion(descriptor, history)
+                .map(promoted ->
+                        family.with(new Promotion(side(), generation(), promoted, family.nextStamp(nowMillis))))
+                .orElse(family);
+    }
+
+    private Optional<LogHistory> unrecordedPromotion(Family family) {
+        return Timelines.lastPromotion(descriptor, history)
+                .filter(promoted -> !standby && !family.copies().contains(promoted))
+                .filter(promoted -> family.promotions().stream()
+                        .noneMatch(
+                                known -> known.side().equals(side()) && Timelines.begins(known.history(), promoted)));
+    }
+
+    Family withPresence(Family family, boolean held, long nowMillis) {
+        Optional<Presence> before = family.presenceOf(side());
+        boolean guarded = standby ? wasGuarded(family) : guard.needsLease();
+        boolean known = before.filter(it -> it.generation() > generation()
+                        || it.generation() == generation() && it.guarded() == guarded && it.held() == held)
+                .isPresent();
+        return known
+                ? family
+                : family.with(new Presence(
+                        side(), generation(), family.nextStamp(nowMillis), guarded, held, generation() - 1));
+    }
+
+    boolean wasGuarded(Family family) {
+        return family.presenceOf(side()).filter(Presence::guarded).isPresent();
+    }
+
+    /** Returns true if this shard was restored, and waits for an operator to promote it. */
+    boolean isHeld(Family family) {
+        return standby
+                && family.presenceOf(side())
+                        .filter(presence -> presence.held() && presence.generation() == generation())
+                        .isPresent();
+    }
+
+    /** Records that a primary ships to this standby. */
+    Family attach(Family family, Attachment attachment, long nowMillis) {
+        Family next = withPresence(family, false, nowMillis);
+        boolean known = family.linkOf(side())
+                .filter(link ->
+                        link.stage() == Stage.ATTACHED && link.attachment().equals(attachment))
+                .filter(link -> family.promotions().stream().allMatch(promotion -> promotion.stamp() < link.stamp()))
+                .isPresent();
+        return known ? next : next.with(new Link(side(), next.nextStamp(nowMillis), attachment, Stage.ATTACHED));
+    }
+
+    /** Records that this primary has dropped a slot. */
+    Family detach(Family family, String slot) {
+        return family.linksFrom(side()).stream()
+                .filter(link -> link.attachment().generation() == generation()
+                        && link.attachment().slot().equals(slot))
+                .reduce(family, (next, link) -> next.with(link.at(Stage.DETACHING)), Family::merge);
+    }
+
+    /** Returns the promotion in another cluster that forbids this shard to take writes. */
+    Optional<Promotion> successor(Family family) {
+        if (unrecordedPromotion(family).isPresent()) {
+            return Optional.empty(); // Its stamp will be above all that are known.
+        }
+        List<Promotion> around = family.promotionsAround(history).stream()
+                .filter(promotion -> isRival(promotion) || isOwn(promotion))
+                .toList();
+        return around.stream().max(Promotion.ORDER).filter(this::isRival).or(() -> around.stream()
+                .filter(promotion -> !standby && isRival(promotion) && history.isContinuedBy(promotion.history()))
+                .findFirst());
+    }
+
+    private boolean isOwn(Promotion promotion) {
+        return promotion.side().equals(side()) || Timelines.begins(history, promotion.history());
+    }
+
+    private boolean isRival(Promotion promotion) {
+        return !isOwn(promotion) && !promotion.side().cluster().equals(descriptor.cluster());
+    }
+
+    /** Returns why this restored shard must not take writes without an operator's word. */
+    Optional<String> restoreObstacle(Family family) {
+        Optional<Side> primary =
+                family.promotionsAround(history).stream().max(Promotion.ORDER).map(Promotion::side);
+        return successor(family)
+                .map(promotion -> promotion.side() + " at " + String.join(",", family.addressesOf(promotion.side()))
+                        + " was promoted in its place")
+                .or(() -> family.presences().stream()
+                        .filter(presence -> presence.guarded()
+                                && primary.map(presence.side()::equals).orElse(true))
+                        .map(presence -> family.linksFrom(presence.side()))
+                        .filter(links -> links.isEmpty() || links.stream().anyMatch(Link::isArmed))
+                        .findAny()
+                        .map(links -> "it had an arbiter, and its standby has not confirmed that it stays a standby"));
+    }
+
+    /** Returns true if this standby still waits for a primary that was removed, or that another standby has replaced. */
+    boolean hasLostPrimary(Family family) {
+        return armedLink(family)
+                .filter(link -> family.presenceOf(link.attachment().primary())
+                                .filter(primary -> primary.removedUpTo()
+                                        >= link.attachment().generation())
+                                .isPresent()
+                        || family.promotionsAround(history).stream()
+                                .anyMatch(promotion -> promotion.stamp() > link.stamp()
+                                        && isRival(promotion)
+                                        && !promotion
+                                                .side()
+                                                .equals(link.attachment().primary())))
+                .isPresent();
+    }
+
+    /**
+     * Returns the link that this standby must confirm, once it has stopped waiting for its primary. A guarded standby stays in the family
+     * when it is detached, because its promotion ends the primary's leases.
+     */
+    Optional<Link> dueConfirmation(Family family) {
+        return armedLink(family)
+                .filter(link -> hasLostPrimary(family) || link.stage() == Stage.DETACHING && !guard.forbidsPromotion())
+                .map(FamilyMember::confirmed);
+    }
+
+    static Link confirmed(Link link) {
+        return link.at(link.stage() == Stage.DETACHING ? Stage.DETACHED : Stage.IDLE);
+    }
+
+    private Optional<Link> armedLink(Family family) {
+        return family.linkOf(side()).filter(link -> standby && link.isArmed());
+    }
+}

@@ -1,0 +1,15 @@
+package io.quorate.statemachine.lineage;
+
+import io.quorate.topology.ClusterId;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * What one side tells another of their family. It travels as JSON in a {@link io.quorate.statemachine.ship.NoteLink}.
+ *
+ * @param attachment present if the sender is about to ship to the receiver
+ */
+record FamilyNote(Side from, UUID root, Family family, Optional<Family.Attachment> attachment) {
+    /** The receiver's cluster, how its node serves the log now, and all that it knows of the family. */
+    record Answer(ClusterId cluster, ShardRole role, Family family) {}
+}

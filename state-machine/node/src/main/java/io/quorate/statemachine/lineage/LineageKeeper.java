@@ -1,0 +1,333 @@
+package io.quorate.statemachine.lineage;
+
+import io.quorate.statemachine.cluster.status.NextAction;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.lineage.Family.Promotion;
+import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.ship.NoteLink;
+import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.Ordering;
+import io.quorate.wal.ship.Compression;
+import io.quorate.wal.ship.LogHistory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+
+/** Keeps the lineage of one serving node: records it, spreads it, and fences the primaries that have a successor. Thread-safe. */
+public final class LineageKeeper implements AutoCloseable {
+    private static final long TICK_MILLIS = 500;
+
+    /** How long silent nodes delay a start or a command. The calls to them continue. */
+    private static final long WAIT_MILLIS = 3000;
+
+    private static final long PROBE_MILLIS = 10_000;
+
+    /** What was decided for a replica, which holds while its family and history stay the same. */
+    private record Verdict(Family family, LogHistory history, boolean hasPartners, Optional<String> refusal) {}
+
+    /**
+     * The shard that has replaced a former primary.
+     *
+     * @param target where its nodes are
+     * @param common the last entry of the former primary that it can have
+     * @param intact false if it was removed since, even if it was created again
+     * @param removed whether it was removed, and has not held the log since
+     */
+    public record Successor(Side side, ShipTarget target, Lsn common, boolean intact, boolean removed) {}
+
+    private final ClusterId cluster;
+    private final ShardHost host;
+    private final LineageStore store;
+    private final LocalFamilies local;
+    private final LineageSpread spread;
+    private final PartnerCalls partners;
+    private final FamilyNotes notes;
+    private final ExecutorService threads;
+    private final Map<ShardId, Verdict> verdicts = new ConcurrentHashMap<>();
+
+    /** The count of {@link NodeAuthority#awakenings} for which all partners have been asked. */
+    private final AtomicLong informedAt = new AtomicLong(-1);
+
+    /** The count for which asking has begun. Only the ticks use it. */
+    private long askedAt = -1;
+
+    /** Reads the stored lineage, and fences the host's replicas by it. Call it before the host listens. */
+    public LineageKeeper(
+            ClusterId cluster, Peer self, Path directory, ShardHost host, Function<String, NoteLink> connect)
+            throws IOException {
+        this.cluster = cluster;
+        this.host = host;
+        this.store = new LineageStore(directory);
+        store.load();
+        this.threads =
+                Executors.newCachedThreadPool(DaemonThreads.named(self.id().node() + "-lineage"));
+        this.local = new LocalFamilies(cluster, self.address(), host, store);
+        this.partners = new PartnerCalls(cluster, store, connect, threads);
+        this.notes = new FamilyNotes(cluster, store, local);
+        PeerTransport transport = host.transportOf(LineageSpread.PROTOCOL);
+        this.spread = new LineageSpread(
+                store,
+                transport,
+                () -> host.addresses().peers().stream()
+                        .filter(peer -> !peer.id().equals(self.id()))
+                        .toList(),
+                host.executors().workers(),
+                this::refresh);
+        transport.serve(spread);
+        host.authority().restrict(this::refusal);
+    }
+
+    /** Begins the periodic work, which ends with the host. */
+    public void start() {
+        tick();
+        NodeExecutors executors = host.executors();
+        PeriodicWork.handOff(
+                executors.scheduler(), executors.workers(), "the check of lineage", this::tick, TICK_MILLIS);
+    }
+
+    public FamilyNotes notes() {
+        return notes;
+    }
+
+    private void refresh() {
+        local.recordAll();
+        store.flush();
+    }
+
+    private synchronized void tick() {
+        if (threads.isShutdown()) {
+            return;
+        }
+        refresh();
+        long awakenings = host.authority().awakenings();
+        if (askedAt != awakenings) {
+            askedAt = awakenings;
+            CompletableFuture.allOf(spread.exchange(true), partners.callNow(local.served()))
+                    .completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                    .thenRun(() -> informedAt.accumulateAndGet(awakenings, Math::max));
+        }
+        if (informedAt.get() == awakenings) {
+            store.keys().forEach(local::obey);
+        }
+        spread.spread();
+        partners.callDue(local.served());
+    }
+
+    /** Refuses a primary that has a successor, or that may have missed one while its node did not run. */
+    private Optional<String> refusal(HostedShard replica) {
+        if (store.isEmpty() || replica.ordering() != Ordering.TOTAL) {
+            return Optional.empty();
+        }
+        FamilyMember member = LocalFamilies.memberOf(replica);
+        Family family = familyOf(member);
+        if (member.standby() || family == Family.EMPTY) {
+            return Optional.empty();
+        }
+        ShardId shard = member.descriptor().shard();
+        Verdict verdict = verdicts.get(shard);
+        if (verdict == null || verdict.family() != family || verdict.history() != member.history()) {
+            verdict = new Verdict(
+                    family,
+                    member.history(),
+                    !family.partnersOf(member.side()).isEmpty(),
+                    member.successor(family)
+                            .map(it -> "shard " + shard + " is fenced: " + it.side() + " was promoted"));
+            verdicts.put(shard, verdict);
+        }
+        return verdict.hasPartners() && informedAt.get() != host.authority().awakenings()
+                ? Optional.of("this node has just started or resumed, and is asking whether a standby of shard " + shard
+                        + " was promoted")
+                : verdict.refusal();
+    }
+
+    private Family familyOf(FamilyMember member) {
+        return member.key().map(store::get).orElse(Family.EMPTY);
+    }
+
+    /** Records a replica's role now, as before its deletion. Blocking. */
+    public void record(HostedShard replica) {
+        boolean leads = replica.status().leads();
+        // A follower may lag, so its word does not end a guard.
+        update(
+                replica,
+                (member, family) -> leads || member.guard().needsLease() || !member.wasGuarded(family)
+                        ? member.recordIn(family, System.currentTimeMillis())
+                        : family);
+    }
+
+    /** Records that a standby has promoted itself. That replaces its primary even if the notice of a detachment was arriving. Blocking. */
+    public void promotedItself(HostedShard replica) {
+        update(replica, (member, family) -> member.takeOver(family, System.currentTimeMillis()));
+    }
+
+    /** Records an operator's promotion, and tells the other sides if they can be reached. Blocking. */
+    public void promoted(HostedShard replica) {
+        update(replica, (member, family) -> member.recordIn(family, System.currentTimeMillis()))
+                .ifPresent(key -> exchange(key, false));
+    }
+
+    /** Records that a slot was dropped, and tells its standby if that can be reached. Blocking. */
+    public void dropped(HostedShard replica, String slot) {
+        Family before = familyOf(LocalFamilies.memberOf(replica));
+        update(replica, (member, family) -> member.detach(family, slot))
+                .filter(key -> store.get(key) != before)
+                .ifPresent(key -> exchange(key, false));
+    }
+
+    /** Changes the family of a replica, if it has one, and returns its key. */
+    private Optional<FamilyKey> update(HostedShard replica, BiFunction<FamilyMember, Family, Family> change) {
+        if (replica.ordering() != Ordering.TOTAL) {
+            return Optional.empty();
+        }
+        FamilyMember member = LocalFamilies.memberOf(replica);
+        Optional<FamilyKey> key = member.key().filter(store::has);
+        key.ifPresent(it -> {
+            store.update(it, family -> local.withSite(change.apply(member, family), it));
+            store.flush();
+        });
+        return key;
+    }
+
+    private void exchange(FamilyKey key, boolean all) {
+        await(CompletableFuture.allOf(spread.exchange(all), partners.callNow(List.of(key))), WAIT_MILLIS);
+        store.flush();
+    }
+
+    private static void await(CompletableFuture<Void> calls, long millis) {
+        calls.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS).join();
+    }
+
+    /**
+     * Asks the other sides before a restored shard takes writes. Blocking.
+     *
+     * @return why it must stay a standby until an operator promotes it
+     */
+    public Optional<String> holdRestored(HostedShard replica) {
+        FamilyMember restored = LocalFamilies.memberOf(replica);
+        if (!restored.standby() || restored.key().isEmpty()) {
+            return Optional.empty();
+        }
+        if (!store.has(restored.key().get())) {
+            await(spread.exchange(true), WAIT_MILLIS);
+        }
+        record(replica);
+        restored.key().filter(store::has).ifPresent(key -> exchange(key, true));
+        Optional<String> obstacle = restored.restoreObstacle(familyOf(restored));
+        if (obstacle.isPresent()) {
+            update(replica, (member, family) -> member.withPresence(family, true, System.currentTimeMillis()));
+        }
+        return obstacle.map(why -> describeHeld(restored, why));
+    }
+
+    private static String describeHeld(FamilyMember member, String why) {
+        ShardId shard = member.descriptor().shard();
+        return "shard " + shard + " is restored as a standby and takes no writes, because " + why
+                + ". If the other side takes writes, remove this one. If that is gone, or this one is to replace it, run"
+                + " 'quorate standby promote " + shard + "'";
+    }
+
+    /** Returns a finding for each shard that this node leads, and that its restore has left a standby. */
+    public List<ClusterFinding> findings() {
+        List<ClusterFinding> findings = new ArrayList<>();
+        for (FamilyKey key : store.keys()) {
+            Family family = store.get(key);
+            String shard = key.shard().value();
+            local.replica(key)
+                    .filter(replica -> replica.status().leads())
+                    .map(LocalFamilies::memberOf)
+                    .filter(member -> member.isHeld(family))
+                    .map(member -> describeHeld(
+                            member, member.restoreObstacle(family).orElse("its standby did not answer then")))
+                    .ifPresent(message -> findings.add(new ClusterFinding(
+                            ClusterFinding.Code.RESTORE_FENCED,
+                            "",
+                            shard,
+                            message,
+                            List.of(NextAction.giveUp("standby", "promote", shard)))));
+        }
+        return findings;
+    }
+
+    /** Returns the shard in another cluster that has replaced this one, if it is known. */
+    public Optional<Successor> successorOf(HostedShard replica) {
+        FamilyMember member = LocalFamilies.memberOf(replica);
+        Family family = familyOf(member);
+        return member.successor(family)
+                .filter(promotion -> !family.addressesOf(promotion.side()).isEmpty())
+                .map(promotion -> successor(member, family, promotion));
+    }
+
+    private static Successor successor(FamilyMember member, Family family, Promotion promotion) {
+        Optional<Family.Presence> now = family.presenceOf(promotion.side());
+        boolean intact =
+                now.filter(it -> it.removedUpTo() >= promotion.generation()).isEmpty();
+        return new Successor(
+                promotion.side(),
+                new ShipTarget(
+                        family.addressesOf(promotion.side()),
+                        Optional.of(promotion.side().shard()),
+                        Compression.NONE),
+                Timelines.branchPoint(member.history(), promotion.history()),
+                intact,
+                now.filter(Family.Presence::isRemoved).isPresent());
+    }
+
+    /** Returns all that the cluster's reachable nodes know. Blocking. */
+    public Lineage all() {
+        local.recordAll();
+        await(spread.exchange(true), WAIT_MILLIS);
+        return store.all();
+    }
+
+    /**
+     * Takes over the families of a backup. A shard whose original still serves as it did then becomes an independent copy. Blocking.
+     *
+     * @param origin the cluster that was backed up
+     */
+    public void adopt(ClusterId origin, List<SavedFamily> saved) {
+        List<PartnerCalls.Target> targets = new ArrayList<>();
+        for (SavedFamily item : origin.equals(cluster) ? List.<SavedFamily>of() : saved) {
+            Side side = new Side(origin, item.key().shard());
+            item.family().addressesOf(side).forEach(at -> targets.add(new PartnerCalls.Target(item.key(), side, at)));
+        }
+        Map<FamilyKey, ShardRole> roles = new ConcurrentHashMap<>();
+        BinaryOperator<ShardRole> higher = BinaryOperator.maxBy(Comparator.naturalOrder());
+        await(partners.probe(targets, (target, role) -> roles.merge(target.key(), role, higher)), PROBE_MILLIS);
+        for (SavedFamily item : saved) {
+            ShardRole now = roles.get(item.key());
+            if (now == null || now.compareTo(item.role()) < 0) {
+                store.update(item.key(), known -> local.withSite(known.merge(item.family()), item.key()));
+            }
+        }
+        store.flush();
+        await(spread.exchange(false), WAIT_MILLIS);
+    }
+
+    @Override
+    public synchronized void close() {
+        threads.shutdownNow();
+        store.close();
+    }
+}

@@ -1,0 +1,226 @@
+package io.quorate.statemachine.lineage;
+
+import io.quorate.statemachine.authority.Ruling;
+import io.quorate.statemachine.authority.ShardFact;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ShardFencing;
+import io.quorate.statemachine.lineage.Family.Link;
+import io.quorate.statemachine.lineage.Family.Promotion;
+import io.quorate.statemachine.lineage.Family.Site;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Ordering;
+import io.quorate.wal.ship.FollowedLog;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShardGuard;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Records the state of this node's replicas in their families, and carries out what the families demand of them. Thread-safe; never blocks. */
+final class LocalFamilies {
+    private static final Logger log = LoggerFactory.getLogger(LocalFamilies.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final ClusterId cluster;
+    private final String address;
+    private final ShardHost host;
+    private final LineageStore store;
+    private final Map<FamilyKey, CompletableFuture<Void>> changes = new ConcurrentHashMap<>();
+
+    LocalFamilies(ClusterId cluster, String address, ShardHost host, LineageStore store) {
+        this.cluster = cluster;
+        this.address = address;
+        this.host = host;
+        this.store = store;
+    }
+
+    static FamilyMember memberOf(HostedShard replica) {
+        FollowedLog.Standing standing = replica.shipping().standing();
+        return new FamilyMember(
+                replica.descriptor(),
+                standing.standby(),
+                standing.guard(),
+                standing.history(),
+                standing.fork().filter(last -> standing.succeeded()));
+    }
+
+    Side sideOf(FamilyKey key) {
+        return new Side(cluster, key.shard());
+    }
+
+    /** Returns this node's replica of a Raft or Paxos shard, unless the facts rule it out. */
+    Optional<HostedShard> replica(ShardId shard) {
+        return host.find(shard)
+                .filter(replica ->
+                        replica.ordering() == Ordering.TOTAL && host.authority().rule(replica) == Ruling.SERVE);
+    }
+
+    Optional<HostedShard> replica(FamilyKey key) {
+        return replica(key.shard()).filter(replica -> memberOf(replica).key().equals(Optional.of(key)));
+    }
+
+    private Optional<HostedShard> led(FamilyKey key) {
+        return replica(key).filter(replica -> replica.status().leads());
+    }
+
+    /** Returns the families whose partners this node calls. The metadata's nodes call for all, including those of removed shards. */
+    List<FamilyKey> served() {
+        boolean all = host.find(ShardId.METADATA).isPresent();
+        return store.keys().stream()
+                .filter(key -> all || host.find(key.shard()).isPresent())
+                .toList();
+    }
+
+    ShardRole roleOf(FamilyKey key) {
+        return replica(key)
+                .filter(replica -> replica.status().leader().isPresent())
+                .map(replica -> {
+                    FamilyMember member = memberOf(replica);
+                    boolean fenced = replica.shipping().fencing().isFenced()
+                            || member.successor(store.get(key)).isPresent();
+                    return member.standby() || fenced ? ShardRole.STANDBY : ShardRole.PRIMARY;
+                })
+                .orElse(ShardRole.NONE);
+    }
+
+    void recordAll() {
+        for (HostedShard replica : host.served().active()) {
+            // A guard needs a family even if the standby's release keeps none.
+            if (replica.ordering() == Ordering.TOTAL
+                    && replica.shipping().standing().guard().needsLease()) {
+                memberOf(replica).key().filter(key -> !store.has(key)).ifPresent(key -> record(key, memberOf(replica)));
+            }
+        }
+        boolean leadsMetadata = host.find(ShardId.METADATA)
+                .filter(replica -> replica.status().leads())
+                .isPresent();
+        for (FamilyKey key : store.keys()) {
+            record(key);
+            // Only one node updates the addresses, because the address books of two may differ for a while.
+            if (leadsMetadata && store.get(key).siteOf(sideOf(key)).isPresent()) {
+                store.update(key, family -> withAddresses(family, key));
+            }
+        }
+    }
+
+    void record(FamilyKey key) {
+        led(key).ifPresent(replica -> record(key, memberOf(replica)));
+        store.update(key, family -> withRemoval(family, key));
+    }
+
+    void record(FamilyKey key, FamilyMember member) {
+        store.update(key, family -> recorded(family, key, member));
+    }
+
+    Family recorded(Family family, FamilyKey key, FamilyMember member) {
+        return withSite(member.recordIn(family, System.currentTimeMillis()), key);
+    }
+
+    /** Makes this cluster a side of the family, if it is none yet. */
+    Family withSite(Family family, FamilyKey key) {
+        return family.siteOf(sideOf(key)).isPresent() ? family : withAddresses(family, key);
+    }
+
+    private Family withAddresses(Family family, FamilyKey key) {
+        List<String> addresses = Stream.concat(
+                        Stream.of(address), host.addresses().peers().stream().map(Peer::address))
+                .toList();
+        Site site = new Site(sideOf(key), family.nextStamp(System.currentTimeMillis()), addresses);
+        return family.siteOf(site.side()).map(Site::addresses).equals(Optional.of(site.addresses()))
+                ? family
+                : family.with(site);
+    }
+
+    /** A standby that was removed cannot promote itself, so any node confirms that in its place. */
+    private Family withRemoval(Family family, FamilyKey key) {
+        long removedUpTo = host.authority()
+                .facts()
+                .of(key.shard())
+                .map(fact -> fact.generation().created().value() - (fact.stage() == ShardFact.Stage.REMOVED ? 0 : 1))
+                .orElse(0L);
+        Family next = family.presenceOf(sideOf(key))
+                .filter(presence -> !presence.isRemoved() && removedUpTo >= presence.generation())
+                .map(presence -> family.with(presence.removedUpTo(presence.generation())))
+                .orElse(family);
+        return next.presenceOf(sideOf(key))
+                .filter(Family.Presence::isRemoved)
+                .flatMap(presence -> next.linkOf(presence.side()))
+                .filter(Link::isArmed)
+                .map(link -> next.with(FamilyMember.confirmed(link)))
+                .orElse(next);
+    }
+
+    /** Begins what a family demands of a shard that this node leads. The result never fails, and a failed change is due again. */
+    CompletableFuture<Void> obey(FamilyKey key) {
+        return changes.compute(
+                key,
+                (same, last) -> last != null && !last.isDone()
+                        ? last
+                        : led(key).map(replica -> obey(key, replica))
+                                .orElseGet(() -> CompletableFuture.completedFuture(null))
+                                .exceptionally(failure -> {
+                                    log.info("[{}] cannot act on its lineage yet: {}", key.shard(), failure.toString());
+                                    return null;
+                                }));
+    }
+
+    private CompletableFuture<Void> obey(FamilyKey key, HostedShard replica) {
+        FamilyMember member = memberOf(replica);
+        Family family = store.get(key);
+        Optional<Promotion> successor = member.successor(family).filter(promotion -> !member.standby());
+        if (successor.isPresent()) {
+            LogHistory continuation =
+                    Timelines.continuation(member.history(), successor.get().history());
+            return replica.shipping().demote(Optional.of(continuation), TIMEOUT).thenAccept(outcome -> {
+                if (outcome instanceof AppendOutcome.Committed) {
+                    log.warn(
+                            "[{}] takes no more writes, because {} was promoted",
+                            key.shard(),
+                            successor.get().side());
+                }
+            });
+        }
+        // A leader that is still replaying its log may see a standby in a shard that was promoted.
+        return member.dueConfirmation(family).isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : replica.shipping().fencing().catchUp(TIMEOUT).thenCompose(current -> standDown(key, replica));
+    }
+
+    private CompletableFuture<Void> standDown(FamilyKey key, HostedShard replica) {
+        FamilyMember member = memberOf(replica);
+        Family family = store.get(key);
+        Optional<Link> due = member.dueConfirmation(family);
+        if (due.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        ShardFencing fencing = replica.shipping().fencing();
+        fencing.stopWaitingForPrimary();
+        // Without its guard, the standby neither begins nor continues a promotion through the arbiter.
+        boolean dropsGuard = member.hasLostPrimary(family)
+                && !member.guard().isAbsent()
+                && !member.guard().needsLease();
+        CompletableFuture<Boolean> disarmed = dropsGuard
+                ? fencing.change(new ShardGuard.Swap(member.guard(), ShardGuard.ABSENT), TIMEOUT)
+                        .thenApply(AppendOutcome.Committed.class::isInstance)
+                : CompletableFuture.completedFuture(true);
+        return disarmed.thenAccept(done -> {
+            if (done && replica.shipping().standing().standby()) {
+                store.update(key, known -> known.with(due.get()));
+                log.info(
+                        "[{}] gets no more entries from {}, and will not promote itself",
+                        key.shard(),
+                        due.get().attachment().primary());
+            }
+        });
+    }
+}

@@ -1,0 +1,166 @@
+package io.quorate.statemachine.lineage;
+
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.NoteLink;
+import io.quorate.topology.ClusterId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the nodes of other clusters of a family until each has answered with all that this node knows. Each address has one call at a
+ * time, on a thread that ends when it is idle. Thread-safe; never blocks.
+ */
+final class PartnerCalls {
+    private static final Logger log = LoggerFactory.getLogger(PartnerCalls.class);
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    /** An earlier release or an access rule refuses a note, and each refusal may be audited there. */
+    private static final Duration RETRY_REFUSED = Duration.ofSeconds(30);
+
+    /** A family, one of its sides, and an address at which a node of that side may be. */
+    record Target(FamilyKey key, Side side, String address) {}
+
+    /** @param dueNanos empty if the partner has the family */
+    private record Attempt(Family family, Optional<Long> dueNanos, boolean refused) {}
+
+    private final ClusterId cluster;
+    private final LineageStore store;
+    private final Function<String, NoteLink> connect;
+    private final Executor threads;
+    private final Map<Target, Attempt> attempts = new ConcurrentHashMap<>();
+
+    /** The last call to each address. Guarded by this. */
+    private final Map<String, CompletableFuture<Void>> running = new HashMap<>();
+
+    PartnerCalls(ClusterId cluster, LineageStore store, Function<String, NoteLink> connect, Executor threads) {
+        this.cluster = cluster;
+        this.store = store;
+        this.connect = connect;
+        this.threads = threads;
+    }
+
+    private Side ownSide(FamilyKey key) {
+        return new Side(cluster, key.shard());
+    }
+
+    private Stream<Target> targetsOf(Collection<FamilyKey> keys) {
+        return keys.stream().flatMap(key -> {
+            Family family = store.get(key);
+            return family.partnersOf(ownSide(key)).stream()
+                    .flatMap(side -> family.addressesOf(side).stream().map(address -> new Target(key, side, address)));
+        });
+    }
+
+    /** Calls the partners of these families that lack something, unless a call is under way or has just failed. */
+    synchronized void callDue(Collection<FamilyKey> keys) {
+        running.values().removeIf(CompletableFuture::isDone);
+        Set<Target> targets = targetsOf(keys).collect(Collectors.toSet());
+        attempts.keySet().retainAll(targets);
+        start(targets.stream().filter(target -> !running.containsKey(target.address()) && isDue(target)));
+    }
+
+    private boolean isDue(Target target) {
+        Attempt last = attempts.get(target);
+        return last == null
+                || !last.family().equals(store.get(target.key()))
+                || last.dueNanos().filter(due -> System.nanoTime() - due >= 0).isPresent();
+    }
+
+    /** Calls all partners of these families now. The result completes when each has answered or failed. */
+    synchronized CompletableFuture<Void> callNow(Collection<FamilyKey> keys) {
+        return start(targetsOf(keys));
+    }
+
+    private CompletableFuture<Void> start(Stream<Target> targets) {
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+        targets.collect(Collectors.groupingBy(Target::address)).forEach((address, batch) -> {
+            CompletableFuture<Void> call = CompletableFuture.runAsync(() -> tell(address, batch), threads)
+                    .exceptionally(bug -> {
+                        log.error("telling {} of a shard's lineage met a bug; it is tried again", address, bug);
+                        return null;
+                    });
+            running.put(address, call);
+            calls.add(call);
+        });
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void tell(String address, List<Target> batch) {
+        try (NoteLink link = connect.apply(address)) {
+            for (Target target : batch) {
+                Family sent = store.get(target.key());
+                NoteLink.Reply reply = send(link, target, sent);
+                Optional<FamilyNote.Answer> answer = answerIn(reply);
+                answer.ifPresent(it -> store.update(target.key(), known -> it.family()));
+                attempts.put(
+                        target,
+                        answer.filter(it -> it.cluster().equals(target.side().cluster()))
+                                .map(it -> new Attempt(it.family().merge(sent), Optional.empty(), false))
+                                .orElseGet(() -> failed(target, sent, reply)));
+            }
+        }
+    }
+
+    private Attempt failed(Target target, Family sent, NoteLink.Reply reply) {
+        boolean refused = reply.outcome() == NoteLink.Outcome.REFUSED;
+        Attempt last = attempts.get(target);
+        if (refused && (last == null || !last.refused())) {
+            log.warn(
+                    "[{}] cannot tell {} of promotions and removals, so it learns of them only by asking: {}",
+                    target.key().shard(),
+                    target.side(),
+                    reply.text());
+        }
+        return new Attempt(sent, Optional.of(System.nanoTime() + (refused ? RETRY_REFUSED : RETRY).toNanos()), refused);
+    }
+
+    private NoteLink.Reply send(NoteLink link, Target target, Family family) {
+        FamilyNote note = new FamilyNote(ownSide(target.key()), target.key().root(), family, Optional.empty());
+        return link.ask(target.side().shard(), LineageStore.print(note));
+    }
+
+    static Optional<FamilyNote.Answer> answerIn(NoteLink.Reply reply) {
+        try {
+            return reply.outcome() == NoteLink.Outcome.ANSWERED
+                    ? Optional.of(LineageStore.parse(reply.text(), FamilyNote.Answer.class))
+                    : Optional.empty();
+        } catch (AdminException e) {
+            log.warn("another cluster's answer about a shard's lineage cannot be read: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Asks how these sides serve their logs, and tells them nothing. The result completes when each address has answered or failed. */
+    CompletableFuture<Void> probe(List<Target> targets, BiConsumer<Target, ShardRole> roles) {
+        return CompletableFuture.allOf(
+                targets.stream().collect(Collectors.groupingBy(Target::address)).entrySet().stream()
+                        .map(batch -> CompletableFuture.runAsync(
+                                () -> probe(batch.getKey(), batch.getValue(), roles), threads))
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void probe(String address, List<Target> batch, BiConsumer<Target, ShardRole> roles) {
+        try (NoteLink link = connect.apply(address)) {
+            for (Target target : batch) {
+                answerIn(send(link, target, Family.EMPTY))
+                        .filter(answer -> answer.cluster().equals(target.side().cluster()))
+                        .ifPresent(answer -> roles.accept(target, answer.role()));
+            }
+        }
+    }
+}

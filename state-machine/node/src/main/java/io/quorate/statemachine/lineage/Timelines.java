@@ -1,0 +1,75 @@
+package io.quorate.statemachine.lineage;
+
+import io.quorate.topology.Generation;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.LogLife;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Compares the histories of logs that began as one. Pure. */
+final class Timelines {
+    private Timelines() {}
+
+    /** Returns true if a history begins with all the timelines of another. */
+    static boolean begins(LogHistory history, LogHistory start) {
+        return shared(history, start) == start.life();
+    }
+
+    private static int shared(LogHistory one, LogHistory other) {
+        int count = 0;
+        while (count < Math.min(one.life(), other.life())
+                && one.lives().get(count).equals(other.lives().get(count))) {
+            count++;
+        }
+        return count;
+    }
+
+    /** Returns the last entry that two logs can have in common. Their histories must differ. */
+    static Lsn branchPoint(LogHistory one, LogHistory other) {
+        int shared = shared(one, other);
+        return Stream.of(one, other)
+                .filter(history -> history.life() > shared)
+                .map(history -> history.lives().get(shared).after())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /** Returns the history to demote a primary with. A demotion needs one that continues the primary's, even if the two have branched. */
+    static LogHistory continuation(LogHistory primary, LogHistory successor) {
+        if (primary.isContinuedBy(successor)) {
+            return successor;
+        }
+        Lsn after = Collections.max(List.of(last(primary).after(), branchPoint(primary, successor)));
+        return primary.promoted(last(successor).group(), after, false);
+    }
+
+    private static LogLife last(LogHistory history) {
+        return history.lives().get(history.life() - 1);
+    }
+
+    /** Returns the history up to the shard's last promotion, if it has had one since it last followed a primary. Restores and recoveries are none. */
+    static Optional<LogHistory> lastPromotion(ShardDescriptor shard, LogHistory history) {
+        Set<UUID> own = new HashSet<>();
+        for (Generation at = shard.generation().created(); at.compareTo(shard.generation()) <= 0; at = at.recovered()) {
+            own.add(ShardDescriptor.groupId(shard.cluster(), shard.shard(), at));
+        }
+        List<LogLife> lives = history.lives();
+        for (int i = lives.size() - 1; i > 0 && own.contains(lives.get(i).group()); i--) {
+            UUID before = lives.get(i - 1).group();
+            boolean recovery =
+                    own.contains(before) && !before.equals(lives.get(i).group());
+            if (!recovery && !lives.get(i).besides()) {
+                return Optional.of(new LogHistory(lives.subList(0, i + 1)));
+            }
+        }
+        return Optional.empty();
+    }
+}

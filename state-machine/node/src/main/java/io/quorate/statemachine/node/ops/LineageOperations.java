@@ -1,0 +1,41 @@
+package io.quorate.statemachine.node.ops;
+
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.lineage.Lineage;
+import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.lineage.SavedFamily;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Lets a backup read a cluster's lineage, and a restore give it to a cluster. Any serving node answers. */
+public final class LineageOperations {
+    public static final AdminOperation<Empty, Lineage> LIST =
+            AdminOperation.read("lineage.list", Empty.class, Lineage.class, Access.OPERATOR);
+    public static final AdminOperation<Adopt, Empty> ADOPT =
+            AdminOperation.change("lineage.adopt", Adopt.class, Empty.class);
+
+    /** The error of a restored shard that stays a standby, because another side may take writes. */
+    public static final String RESTORE_FENCED = "RESTORE_FENCED";
+
+    /** The families of a backup, and the cluster that it was taken of. */
+    public record Adopt(ClusterId origin, List<SavedFamily> families) {}
+
+    private LineageOperations() {}
+
+    static void addTo(NodeOperations operations, LocalNode node) {
+        Supplier<LineageKeeper> keeper = () ->
+                node.lineage().orElseThrow(() -> new AdminException("NOT_INITIALIZED", "this node serves no cluster"));
+        operations.serve(LIST, request -> keeper.get().all());
+        operations.serve(ADOPT, request -> {
+            keeper.get().adopt(request.origin(), request.families());
+            return AdminOperation.EMPTY;
+        });
+        operations
+                .status()
+                .report(() -> node.lineage().map(LineageKeeper::findings).orElse(List.of()));
+    }
+}

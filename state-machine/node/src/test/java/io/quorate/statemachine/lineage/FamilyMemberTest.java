@@ -1,0 +1,173 @@
+package io.quorate.statemachine.lineage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShardGuard;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class FamilyMemberTest {
+    private final AtomicLong clock = new AtomicLong(1000);
+    private final ModelSide a = new ModelSide(1, false, clock);
+    private final ModelSide b = new ModelSide(2, true, clock);
+    private final ModelSide c = new ModelSide(3, true, clock);
+    private final LogHistory backup = a.history;
+
+    @BeforeEach
+    void attach() {
+        a.shipTo(b);
+    }
+
+    private void removeAndRestore() {
+        a.remove();
+        a.create(backup);
+    }
+
+    @Test
+    void aSuccessorFencesItsPredecessorAfterItsOwnRemoval() {
+        b.promote(false);
+        b.remove();
+
+        assertThat(b.family.partnersOf(b.side)).containsExactly(a.side);
+        b.call(a);
+        assertThat(a.takesWrites()).isFalse();
+    }
+
+    @Test
+    void theSuccessorOfASuccessorFencesTheFirstPrimary() {
+        b.promote(false);
+        b.shipTo(c);
+        c.promote(false);
+
+        assertThat(c.family.partnersOf(c.side)).contains(a.side);
+        c.call(a);
+        assertThat(List.of(a.takesWrites(), c.takesWrites())).containsExactly(false, true);
+    }
+
+    @Test
+    void aStandbyThatHeardOfItsDetachmentIsPromotedAsAnIndependentCopy() {
+        a.detach(b);
+        a.call(b);
+        b.promote(false);
+        b.shipTo(c);
+        c.promote(false);
+
+        c.call(a);
+        c.call(b);
+        assertThat(List.of(a.takesWrites(), b.takesWrites(), c.takesWrites())).containsExactly(true, false, true);
+    }
+
+    @Test
+    void aStandbyThatMissedItsDetachmentReplacesItsPrimary() {
+        a.detach(b);
+        b.promote(false);
+
+        a.call(b);
+        assertThat(List.of(a.takesWrites(), b.takesWrites())).containsExactly(false, true);
+    }
+
+    @Test
+    void aPromotionByTheStandbyItselfOverrulesADetachmentThatItConfirmedMeanwhile() {
+        a.detach(b);
+        a.call(b);
+        b.promote(false);
+        b.family = b.member().takeOver(b.family, clock.get());
+
+        assertThat(b.family.partnersOf(b.side)).containsExactly(a.side);
+        b.call(a);
+        assertThat(a.takesWrites()).isFalse();
+    }
+
+    @Test
+    void aGuardedStandbyStaysInTheFamilyWhenItIsDetached() {
+        a.setArbiter(b);
+        a.detach(b);
+        a.call(b);
+
+        assertThat(b.guard.forbidsPromotion()).isTrue();
+        assertThat(b.family.isDetached(b.side)).isFalse();
+    }
+
+    @Test
+    void aRestoredShardThatHadAGuardWaitsUntilItsStandbyHasStoodDown() {
+        a.setArbiter(b);
+        removeAndRestore();
+        assertThat(a.restoreObstacle()).get().asString().contains("had an arbiter");
+
+        a.call(b);
+        assertThat(b.guard).isEqualTo(ShardGuard.ABSENT);
+        assertThat(a.restoreObstacle()).isEmpty();
+    }
+
+    @Test
+    void aRestoredShardWaitsIfItWasSupersededButNotIfItWasPromotedLast() {
+        b.promote(false);
+        removeAndRestore();
+        a.call(b);
+        assertThat(a.restoreObstacle()).get().asString().contains("was promoted in its place");
+
+        b.shipTo(a);
+        a.promote(false);
+        removeAndRestore();
+        assertThat(a.restoreObstacle()).isEmpty();
+    }
+
+    @Test
+    void aRestoreThatReachedNoStandbyYieldsToAPromotionButALaterPromotionWins() {
+        b.promote(false);
+        clock.addAndGet(1000);
+        removeAndRestore();
+        assertThat(a.restoreObstacle()).isEmpty();
+        a.promote(true);
+
+        b.call(a);
+        assertThat(List.of(a.takesWrites(), b.takesWrites())).containsExactly(false, true);
+
+        clock.set(0);
+        a.promote(false);
+        b.call(a);
+        assertThat(List.of(a.takesWrites(), b.takesWrites())).containsExactly(true, false);
+    }
+
+    @Test
+    void theRemovalOfAnEarlierPrimaryLeavesThePresentGuardAlone() {
+        a.shipTo(c);
+        c.promote(false);
+        c.shipTo(b);
+        c.setArbiter(b);
+        a.remove();
+
+        a.call(b);
+        assertThat(b.guard.forbidsPromotion()).isTrue();
+    }
+
+    @Test
+    void aSplitFencesAStandbyThatMissedItsDetachmentEvenIfThatWasPromotedLater() {
+        a.detach(b);
+        a.standby = true;
+        a.splitAfter = Optional.of(new Lsn(50));
+        a.record();
+        a.remove();
+        clock.addAndGet(1000);
+        b.promote(false);
+
+        b.call(a);
+        assertThat(b.takesWrites()).isFalse();
+    }
+
+    @Test
+    void aRecoveryIsNoPromotion() {
+        b.promote(false);
+        clock.addAndGet(1000);
+        a.generation = a.generation.recovered();
+        a.promote(false);
+
+        a.call(b);
+        assertThat(List.of(a.takesWrites(), b.takesWrites())).containsExactly(false, true);
+    }
+}

@@ -1,0 +1,137 @@
+package io.quorate.statemachine.lineage;
+
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShardGuard;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A shard name in a cluster of its own, which acts on its family as a node does. All sides share one clock, which may stand still. */
+final class ModelSide {
+    final Side side;
+    Family family = Family.EMPTY;
+    Generation generation = Generation.FIRST;
+    boolean exists = true;
+    boolean standby;
+    ShardGuard guard = ShardGuard.ABSENT;
+    LogHistory history = LogHistory.NONE;
+    Optional<Lsn> splitAfter = Optional.empty();
+
+    private final AtomicLong clock;
+
+    ModelSide(int number, boolean standby, AtomicLong clock) {
+        this.side = new Side(new ClusterId(new UUID(0, number)), new ShardId("s"));
+        this.standby = standby;
+        this.clock = clock;
+        if (!standby) {
+            history = LogHistory.of(member().descriptor().groupId());
+        }
+    }
+
+    FamilyMember member() {
+        List<Peer> peers = List.of(new Peer(PeerId.parse("n1.0000000000000001"), "127.0.0.1:1", Role.VOTER));
+        return new FamilyMember(
+                new ShardDescriptor(side.cluster(), side.shard(), generation, "kv", peers),
+                standby,
+                guard,
+                history,
+                splitAfter);
+    }
+
+    boolean takesWrites() {
+        return exists && !standby;
+    }
+
+    void record() {
+        if (exists && history.life() > 0) {
+            family = member().recordIn(family, clock.get());
+        }
+        family = family.with(new Family.Site(side, 1, List.of("127.0.0.1:1")));
+    }
+
+    void shipTo(ModelSide follower) {
+        record();
+        Family.Attachment attachment =
+                new Family.Attachment(side, member().generation(), follower.slot(), List.of("127.0.0.1:1"));
+        follower.family = follower.member().attach(follower.family.merge(family), attachment, clock.get());
+        follower.history = history;
+        follower.record();
+        family = family.merge(follower.family);
+    }
+
+    private String slot() {
+        return side.cluster().toString();
+    }
+
+    void detach(ModelSide follower) {
+        family = member().detach(family, follower.slot());
+    }
+
+    void setArbiter(ModelSide follower) {
+        guard = new ShardGuard(ShardGuard.Restriction.NEEDS_LEASE, Bytes.utf8("terms"));
+        follower.guard = new ShardGuard(ShardGuard.Restriction.NO_PROMOTION, Bytes.utf8("terms"));
+        record();
+    }
+
+    void promote(boolean besides) {
+        Lsn after = new Lsn(10L * history.life());
+        history = history.promoted(member().descriptor().groupId(), after, besides);
+        standby = false;
+        guard = ShardGuard.ABSENT;
+        record();
+    }
+
+    void remove() {
+        exists = false;
+        guard = ShardGuard.ABSENT;
+        family.presenceOf(side).ifPresent(presence -> family = family.with(presence.removedUpTo(generation.value())));
+    }
+
+    /** Creates the shard again as a standby, which a restore does too. */
+    void create(LogHistory content) {
+        exists = true;
+        standby = true;
+        generation = generation.next();
+        history = content;
+        record();
+    }
+
+    Optional<String> restoreObstacle() {
+        return member().restoreObstacle(family);
+    }
+
+    /** Exchanges notes with another side, which acts on the note before it answers. */
+    void call(ModelSide other) {
+        other.family = other.family.merge(family);
+        other.obey();
+        family = family.merge(other.family);
+        obey();
+    }
+
+    void obey() {
+        if (!exists || history.life() == 0) {
+            return;
+        }
+        FamilyMember member = member();
+        member.dueConfirmation(family).ifPresent(link -> {
+            guard = member.hasLostPrimary(family) ? ShardGuard.ABSENT : guard;
+            family = family.with(link);
+        });
+        member.successor(family).filter(promotion -> !standby).ifPresent(promotion -> {
+            if (!history.isContinuedBy(Timelines.continuation(history, promotion.history()))) {
+                throw new AssertionError("the shard would refuse this demotion");
+            }
+            standby = true;
+        });
+    }
+}
