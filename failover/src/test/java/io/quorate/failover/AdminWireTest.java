@@ -13,6 +13,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.RepairOps;
@@ -50,6 +51,7 @@ class AdminWireTest {
             MemberOps.class,
             SkipOps.class,
             RepairOps.class,
+            LossOps.class,
             LogOps.class,
             BackupOps.class,
             HandOverOps.class,

@@ -24,6 +24,7 @@ import io.quorate.cli.command.data.SlotsCommand;
 import io.quorate.cli.command.raid.RaidCommand;
 import io.quorate.cli.command.recovery.ArchiveCommand;
 import io.quorate.cli.command.recovery.BackupCommand;
+import io.quorate.cli.command.recovery.LossesCommand;
 import io.quorate.cli.command.recovery.RecoverCommand;
 import io.quorate.cli.command.recovery.RestoreCommand;
 import io.quorate.cli.command.recovery.SalvageCommand;
@@ -83,6 +84,7 @@ final class QuorateCommand extends CommandGroup {
             RestoreCommand.class,
             RecoverCommand.class,
             SalvageCommand.class,
+            LossesCommand.class,
             RaidCommand.class,
             WalCommand.class,
             DevCommand.class,

@@ -85,7 +85,7 @@ class AccessMatrixTest {
     private static final Map<String, AccessRole> OPERATIONS = table(Map.of(
             AccessRole.READER, """
             hello status members health query log.tail log.changes log.numbering log.outcomes nodes.list routes.list shards.list skips.list slots.list
-            versions.survey failover.status failover.plan failover.history arbiter.status""",
+            versions.survey failover.status failover.plan failover.history arbiter.status losses.list""",
             AccessRole.OPERATOR, """
             digest checkpoint versions.raise slots.change objects.list objects.change archive.check engine.check
             backup.begin backup.read restore.marks restore.mark lineage.list lineage.adopt
@@ -96,7 +96,7 @@ class AccessMatrixTest {
             handOver.plan handOver.swap handOver.state handOver.inherit handOver.keys
             roster.change roster.put roster.handOver roster.drop failover.policy failover.record failover.rebalance failover.space
             salvage.holds salvage.read salvage.discard salvage.report salvage.locate salvage.forget verify
-            repair.refill repair.scrub repair.floor repair.readmit
+            repair.refill repair.scrub repair.floor repair.readmit shards.vacate losses.record losses.clear
             archive.ended salvage.copy nodes.formed nodes.markFormed
             recovery.inventory recovery.declare recovery.seal recovery.setAside recovery.begin recovery.adopt recovery.remove
             recovery.finish arbiter.set arbiter.remove arbiter.takeOver arbiter.record.poll arbiter.record.create

@@ -68,6 +68,22 @@ class ProtectionLapsesTest {
     }
 
     @Test
+    void aStandbyThatPromotesItselfReportsAPossibleLoss() throws IOException {
+        nodes.start("c", addresses.get(2), List.of());
+        nodes.run("init --voters 1 --server " + addresses.get(2));
+        nodes.run("shards create arbiter --replicas 1 --server " + addresses.get(2));
+        nodes.run("standby arbiter set s " + addresses.get(2) + " --promote-after 5s" + atA);
+        nodes.eventually("status" + atB);
+
+        nodes.stop("a");
+
+        nodes.eventually("kv put s k v" + atB);
+        awaitDegraded("this standby promoted itself", atB);
+        nodes.run("losses acknowledge " + nodes.run("losses list" + atB).split(" ")[0] + " --yes" + atB);
+        nodes.eventually("status" + atB);
+    }
+
+    @Test
     void anArchiveThatASwitchoverEndsIsReportedUntilTheOperatorHasActed() {
         nodes.run("archive start s " + directory.resolve("archive") + atA);
         nodes.run("slots pause s archive" + atA);

@@ -66,6 +66,7 @@ class HttpAccessTest {
             reader GET /api/v1/shards/{shard}/keys
             reader GET /api/v1/shards/{shard}/keys/{key}
             reader GET /api/v1/planner
+            reader GET /api/v1/losses
             reader GET /api/v1/planner/plan
             reader GET /api/v1/planner/history
             reader POST /api/v1/shards/{shard}/query
@@ -87,6 +88,7 @@ class HttpAccessTest {
             operator POST /api/v1/shards/{shard}/slots
             writer PATCH /api/v1/shards/{shard}/slots/{slot}
             operator DELETE /api/v1/shards/{shard}/slots/{slot}
+            operator DELETE /api/v1/losses/{loss}
             operator PATCH /api/v1/planner
             operator PUT /api/v1/planner/maintenance/{node}
             operator DELETE /api/v1/planner/maintenance/{node}

@@ -10,12 +10,15 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
@@ -35,6 +38,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -363,6 +367,27 @@ class HttpApiTest {
         api.put("shards/meta/keys/cluster", "").expect(409, "rejected");
         api.delete("shards/meta?confirm=true").expect(409, "rejected");
         api.post("replication/demote", "{'shard':'meta','confirm':true}").expect(409, "rejected");
+    }
+
+    @Test
+    void aPossibleLossIsListedUntilItIsAcknowledged() {
+        PossibleLoss loss =
+                new PossibleLoss("orders-1", new ShardId("orders"), Optional.empty(), Optional.of("f"), "damaged", 0);
+        try (ClusterAdmin admin = ClusterAdmin.of(SERVERS.get(0)
+                .node()
+                .host()
+                .orElseThrow()
+                .shards()
+                .addresses()
+                .addresses()
+                .toArray(String[]::new))) {
+            NodeModules.calls(admin).onMetadata(LossOps.RECORD, loss);
+        }
+
+        api.get("losses").expect(200, "\"id\":\"orders-1\"");
+        api.delete("losses/orders-1").expect(400, "NOT_CONFIRMED");
+        api.delete("losses/orders-1?confirm=true").expect(200);
+        api.delete("losses/orders-1?confirm=true").expect(404, "UNKNOWN_LOSS");
     }
 
     @Test

@@ -81,7 +81,7 @@ final class GuardDuties implements AutoCloseable {
         Optional<TlsFiles> tls = node.settings().tls();
         return terms.stage() == GuardStage.PRIMARY
                 ? new LeaseKeeper(shard, terms, tls)
-                : new TakeoverDriver(shard, terms, tls);
+                : new TakeoverDriver(shard, terms, tls, node.losses());
     }
 
     private void end(DutyKey key) {

@@ -9,7 +9,10 @@ import io.quorate.failover.arbiter.core.LeaseTiming;
 import io.quorate.failover.arbiter.core.PrimaryBeat;
 import io.quorate.failover.arbiter.core.TakeoverCore;
 import io.quorate.failover.arbiter.core.Vote;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.LossOps;
+import io.quorate.statemachine.node.ops.LossRecorder;
 import io.quorate.statemachine.node.ops.VersionOperations;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
@@ -32,10 +35,15 @@ final class TakeoverDriver implements GuardDuty {
     private final UUID id;
     private final SiteLink arbiter;
     private final PacedTask task;
+    private final LossRecorder losses;
+
+    /** The loss that was recorded for a claim of this driver. Only its task uses it. */
+    private volatile Optional<String> announced = Optional.empty();
     /** Guarded by this object's monitor, which is never held during a call. */
     private final TakeoverCore core;
 
-    TakeoverDriver(GuardedShard shard, GuardTerms terms, Optional<TlsFiles> tls) {
+    TakeoverDriver(GuardedShard shard, GuardTerms terms, Optional<TlsFiles> tls, LossRecorder losses) {
+        this.losses = losses;
         this.shard = shard;
         this.id = terms.id();
         this.arbiter = new SiteLink(terms.arbiter(), tls, ArbiterProtocol.POLL_TIMEOUT);
@@ -77,6 +85,9 @@ final class TakeoverDriver implements GuardDuty {
 
     private Optional<String> watch(GuardTerms terms) {
         ArbiterRecord record = call(terms, ArbiterProtocol.RECORD_POLL, Ballot.of(terms, arbiter.site()));
+        if (!ask(TakeoverCore::shouldClaim)) {
+            withdrawUnlessClaimed(record.vote());
+        }
         if (record.vote() == Vote.MISSING || record.beats() == 0) {
             return Optional.of(ArbiterProtocol.describe("arbiter", record.vote()));
         }
@@ -90,9 +101,21 @@ final class TakeoverDriver implements GuardDuty {
                     "[{}] the primary has been silent for {} ms; claiming the arbiter's vote",
                     shard.name(),
                     ask(TakeoverCore::silence).toMillis());
-            claim(terms, record.beats());
+            PossibleLoss loss =
+                    LossOps.ofPromotion(shard.replica(), ask(TakeoverCore::primaryLsn), System.currentTimeMillis());
+            losses.record(loss);
+            announced = Optional.of(loss.id());
+            withdrawUnlessClaimed(claim(terms, record.beats()));
         }
         return obstacle.map(why -> "the standby will not promote itself: " + why);
+    }
+
+    /** A claim fails if the primary has sent another heartbeat, and then nothing is promoted. */
+    private void withdrawUnlessClaimed(Vote vote) {
+        if (vote != Vote.CLAIMED) {
+            announced.ifPresent(losses::withdraw);
+            announced = Optional.empty();
+        }
     }
 
     /** Claims the arbiter's vote unless it has had more heartbeats, and returns that vote. */

@@ -188,9 +188,10 @@ final class ActionRunner implements AutoCloseable {
         PeerId target = action.target().orElseThrow().id();
         if (FailoverLedger.removesTarget(open, action.shard().orElseThrow())
                 && (members.peers().stream().map(Peer::id).anyMatch(target::equals) || isOutsider(target))) {
-            members = admin.removePeer(members, target.node());
+            members = NodeModules.removeKeepingPlace(admin, members, target.node());
         } else if (isOutsider(action.peer())) {
-            members = admin.removePeer(members, action.peer().node());
+            members =
+                    NodeModules.removeKeepingPlace(admin, members, action.peer().node());
         }
         conclude(open, members);
     }
@@ -226,7 +227,7 @@ final class ActionRunner implements AutoCloseable {
         confirm();
         checkUnchanged(currentMembers());
         if (isOutsider(action.peer())) {
-            admin.removePeer(expected(), action.peer().node());
+            NodeModules.removeKeepingPlace(admin, expected(), action.peer().node());
             checkDeleted();
         }
         store.update(now ->

@@ -15,11 +15,13 @@ import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
 import io.quorate.topology.Zones;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +34,7 @@ final class FailoverTransaction {
     private final MetadataShard metadata;
     private final Optional<ObjectNode> stored;
     private final ClusterInventory cluster;
+    private final Map<ShardId, Integer> declaredVoters = new HashMap<>();
     private final Map<String, FailoverDecision> history = new TreeMap<>();
     private final List<MetadataShard.Change> changes = new ArrayList<>();
     private FailoverDocument document;
@@ -47,16 +50,22 @@ final class FailoverTransaction {
         }
     }
 
-    private static ClusterInventory inventory(MetadataShard metadata) {
+    private ClusterInventory inventory(MetadataShard metadata) {
         List<RegisteredNode> nodes = metadata.list(NodeRecord.PREFIX).values().stream()
                 .map(NodeRecord::read)
                 .filter(NodeRecord::isRegistered)
                 .map(node ->
                         new RegisteredNode(node.peer(), node.address(), node.zone(), node.chunks() == ChunkUse.NONE))
                 .toList();
-        List<ActiveShard> shards = metadata.list(ShardRecord.PREFIX).values().stream()
+        List<ShardRecord> active = metadata.list(ShardRecord.PREFIX).values().stream()
                 .map(ShardRecord::read)
                 .filter(shard -> shard.state() == ShardRecord.State.ACTIVE)
+                .toList();
+        active.stream()
+                .filter(shard -> shard.declared().count() > 0)
+                .forEach(shard -> declaredVoters.put(
+                        shard.descriptor().shard(), shard.declared().count()));
+        List<ActiveShard> shards = active.stream()
                 .map(ShardRecord::descriptor)
                 .map(shard -> new ActiveShard(
                         shard.shard(), shard.generation(), shard.consensus().isMultiMaster(), shard.peers()))
@@ -74,6 +83,11 @@ final class FailoverTransaction {
 
     ClusterInventory cluster() {
         return cluster;
+    }
+
+    /** Returns how many voters each shard should have from which a repair or a replacement has taken one. */
+    Map<ShardId, Integer> declaredVoters() {
+        return declaredVoters;
     }
 
     private List<NodeId> nodeNames() {

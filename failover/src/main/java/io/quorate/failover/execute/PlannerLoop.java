@@ -67,10 +67,10 @@ final class PlannerLoop {
                 replica.map(MetadataShard::local).flatMap(this::refresh).map(now -> input(now, now.policy()));
         if (input.isPresent() && replica.orElseThrow().status().leads()) {
             lead(input.get());
-            repair.tick(input);
+            repair.tick(input, state.orElseThrow().declaredVoters());
         } else {
             follow(input);
-            repair.tick(Optional.empty());
+            repair.tick(Optional.empty(), Map.of());
         }
     }
 

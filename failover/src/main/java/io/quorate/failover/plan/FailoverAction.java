@@ -29,7 +29,7 @@ public record FailoverAction(
     public enum Kind {
         /** Leadership moves from the peer to the target. */
         MOVE_LEADER,
-        /** The target catches up and takes the peer's place. */
+        /** The target catches up and takes the peer's place. If both are on one node, this is the refill of a replica or of the whole node. */
         REPLACE,
         /** The target takes the place of a peer that an unfinished replacement has already removed. */
         FILL_VACANCY,
@@ -106,8 +106,13 @@ public record FailoverAction(
         String change =
                 switch (kind) {
                     case MOVE_LEADER -> "move the leader from " + peer.node() + " to " + to;
-                    case REPLACE -> "replace " + peer.node() + " by " + to;
-                    case FILL_VACANCY -> "add " + to + " in the place that " + peer.node() + " left";
+                    case REPLACE ->
+                        to.equals(peer.node().value()) ? "refill " + to : "replace " + peer.node() + " by " + to;
+                    case FILL_VACANCY ->
+                        "add " + to
+                                + (to.equals(peer.node().value())
+                                        ? " as the missing voter"
+                                        : " in the place that " + peer.node() + " left");
                     case WITHDRAW -> "end the replacement of " + peer.node() + " by " + to;
                     case DELETE_REPLICA -> "delete the stale replica on " + peer.node();
                     case REBUILD_STRIPES -> "start to rebuild any chunks that it holds";

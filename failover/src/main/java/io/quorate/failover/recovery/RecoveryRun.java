@@ -277,7 +277,7 @@ final class RecoveryRun {
             if (plan.lost().contains(member.id())) {
                 progress.accept(
                         "shard " + shard.shard() + ": removing " + member.id().node());
-                admin.removePeer(shard.shard(), member.id().node());
+                NodeModules.removeLost(admin, shard.shard(), member.id().node());
             }
         }
     }

@@ -10,25 +10,32 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EvacuationReport;
 import io.quorate.statemachine.node.NodeEvacuation;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ShardMembers;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds what needs a repair, and repairs one thing at a time. A call that is repeated continues the last one. Blocking. */
@@ -39,6 +46,7 @@ public final class ClusterRepair {
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
     private final Consumer<String> progress;
+    private final Targets targets;
 
     /** What is wrong. */
     public enum Kind {
@@ -47,7 +55,26 @@ public final class ClusterRepair {
         /** A member's node does not have the replica. */
         MISSING,
         /** The node has returned with an empty data directory. */
-        WIPED
+        WIPED,
+        /** The shard has fewer voters than it should, because a repair or a replacement was interrupted. */
+        VACANT,
+        /** A gossip replica has handed its writes over, and its removal was interrupted. */
+        LEAVING,
+        /** Chunks of the shard's striped objects are missing or damaged. The task names the shard's leader. */
+        CHUNKS
+    }
+
+    /**
+     * Which nodes may take the place of a missing voter.
+     *
+     * @param lost nodes that are not waited for any longer
+     */
+    public record Targets(Set<NodeId> lost, Set<NodeId> spares, Set<NodeId> excluded) {
+        public static final Targets ANY = new Targets(Set.of(), Set.of(), Set.of());
+
+        boolean takes(NodeRecord node) {
+            return !excluded.contains(node.node()) && (node.chunks() != ChunkUse.NONE || spares.contains(node.node()));
+        }
     }
 
     /**
@@ -59,7 +86,11 @@ public final class ClusterRepair {
     public record Task(
             Kind kind, NodeId node, String address, Optional<ShardId> shard, String reason, Optional<String> obstacle) {
         public String subject() {
-            return shard.map(name -> name + " on ").orElse("node ") + node;
+            return switch (kind) {
+                case VACANT -> "voters of " + shard.orElseThrow();
+                case CHUNKS -> "chunks of " + shard.orElseThrow();
+                default -> shard.map(name -> name + " on ").orElse("node ") + node;
+            };
         }
     }
 
@@ -67,6 +98,11 @@ public final class ClusterRepair {
     public record Result(Task task, boolean repaired, String detail) {}
 
     public ClusterRepair(ClusterAdmin admin, Consumer<String> progress) {
+        this(admin, progress, Targets.ANY);
+    }
+
+    public ClusterRepair(ClusterAdmin admin, Consumer<String> progress, Targets targets) {
+        this.targets = targets;
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.progress = progress;
@@ -112,7 +148,7 @@ public final class ClusterRepair {
         });
     }
 
-    private static List<Task> tasksIn(Census census) {
+    private List<Task> tasksIn(Census census) {
         ClusterStatus status = ClusterStatus.of(census);
         List<ShardCondition> shards = status.shards().stream()
                 .filter(shard -> shard.lifecycle() == ShardRecord.State.ACTIVE)
@@ -130,6 +166,12 @@ public final class ClusterRepair {
                                     && node.problem().isEmpty())) {
                 wiped(node, shards).ifPresent(tasks::add);
                 addReplicas(node, shards, tasks);
+                addRemovals(node, shards, tasks);
+            }
+        }
+        for (ShardCondition shard : shards) {
+            if (shard.missingVoters() > 0) {
+                vacant(shard, census, tasks).ifPresent(tasks::add);
             }
         }
         return tasks.stream()
@@ -137,6 +179,38 @@ public final class ClusterRepair {
                 .sorted(Comparator.comparing(
                         task -> !task.shard().orElse(ShardId.METADATA).equals(ShardId.METADATA)))
                 .toList();
+    }
+
+    /** Returns nothing if the refill of a replica or of a node restores the voter anyway. */
+    private Optional<Task> vacant(ShardCondition shard, Census census, List<Task> others) {
+        ShardId id = new ShardId(shard.name());
+        VacancyPlan plan = VacancyPlan.of(shard, census, targets);
+        Set<NodeId> listed = shard.listed().stream()
+                .flatMap(record -> record.descriptor().peers().stream())
+                .map(peer -> peer.id().node())
+                .collect(Collectors.toSet());
+        List<Task> ofSuccessor = others.stream()
+                .filter(task -> plan.successor().map(task.node()::equals).orElse(true))
+                .toList();
+        if (ofSuccessor.stream()
+                .anyMatch(task -> task.kind() == Kind.WIPED
+                        ? listed.contains(task.node())
+                        : task.shard().equals(Optional.of(id)))) {
+            return Optional.empty();
+        }
+        boolean joinsFirst =
+                plan.successor().isPresent() && ofSuccessor.stream().anyMatch(task -> task.kind() == Kind.WIPED);
+        return Optional.of(new Task(
+                Kind.VACANT,
+                plan.target()
+                        .map(peer -> peer.id().node())
+                        .or(plan::successor)
+                        .orElse(shard.leader().orElseThrow().node()),
+                plan.target().map(Peer::address).orElse(""),
+                Optional.of(id),
+                "it has " + (shard.declaredVoters() - shard.missingVoters()) + " of its " + shard.declaredVoters()
+                        + " voters",
+                plan.obstacle().filter(why -> !joinsFirst)));
     }
 
     /** A blank node is not let in while a shard needs its old disk, which may only be unmounted. */
@@ -175,6 +249,21 @@ public final class ClusterRepair {
                 obstacleIn(shards.stream().filter(shard -> shard.name().equals(name))))));
     }
 
+    /** The refill of a damaged replica also begins with a handover, but that replica is to stay. */
+    private static void addRemovals(NodeStatus node, List<ShardCondition> shards, List<Task> tasks) {
+        shards.stream()
+                .filter(shard -> !node.damaged().containsKey(shard.name()))
+                .filter(shard -> shard.members().stream()
+                        .anyMatch(member -> member.peer().id().equals(node.peer()) && member.isLeaving()))
+                .forEach(shard -> tasks.add(new Task(
+                        Kind.LEAVING,
+                        node.node(),
+                        node.address(),
+                        Optional.of(new ShardId(shard.name())),
+                        "its removal was interrupted",
+                        Optional.empty())));
+    }
+
     private static Optional<String> obstacleIn(Stream<ShardCondition> shards) {
         return shards.filter(shard -> shard.replicas().stream().noneMatch(ReplicaStatus::knowsMembers))
                 .findFirst()
@@ -190,6 +279,13 @@ public final class ClusterRepair {
         }
         progress.accept("repairing " + task.subject());
         try {
+            if (task.kind() == Kind.VACANT) {
+                return fill(task);
+            }
+            if (task.kind() == Kind.LEAVING) {
+                admin.removePeer(task.shard().orElseThrow(), task.node());
+                return new Result(task, true, "removed, as an earlier command had begun to");
+            }
             if (task.kind() != Kind.WIPED) {
                 return new Result(task, true, follow(task.address(), RepairOps.REFILL, task.shard()));
             }
@@ -204,6 +300,69 @@ public final class ClusterRepair {
             Attempts.rethrowIfDenied(e);
             return new Result(task, false, e.getMessage());
         }
+    }
+
+    /** Decides again before each newcomer, because earlier tasks or another caller may have changed the members. */
+    private Result fill(Task task) {
+        ShardId id = task.shard().orElseThrow();
+        Set<NodeId> added = new TreeSet<>();
+        while (true) {
+            calls.awaitLeader(id, calls.deadline());
+            Census census = census();
+            Optional<ShardCondition> shard = ClusterStatus.of(census).shards().stream()
+                    .filter(found ->
+                            found.name().equals(id.value()) && found.leader().isPresent())
+                    .findFirst();
+            if (shard.isEmpty()) {
+                return new Result(task, false, "shard " + id + " has lost its leader; repeat the repair");
+            }
+            if (shard.get().missingVoters() == 0) {
+                return new Result(
+                        task, true, "it has all its voters again" + (added.isEmpty() ? "" : ", with " + added));
+            }
+            VacancyPlan plan = VacancyPlan.of(shard.get(), census, targets);
+            if (plan.target().isEmpty() || !added.add(plan.target().get().id().node())) {
+                return new Result(task, false, plan.obstacle().orElse("another caller keeps changing its members"));
+            }
+            admit(shard.get().leader().orElseThrow(), plan);
+        }
+    }
+
+    /** Each step is conditional on the members that were seen, so that two callers cannot fill one place twice. */
+    private void admit(ReplicaStatus leader, VacancyPlan plan) {
+        Peer target = plan.target().orElseThrow();
+        ShardMembers members = new ShardMembers(leader.shard(), leader.generation(), Set.copyOf(leader.peers()));
+        Optional<Peer> abandoned =
+                plan.successor().flatMap(members::on).filter(peer -> !peer.id().equals(target.id()));
+        if (abandoned.isPresent()) {
+            members = NodeModules.removeKeepingPlace(
+                    admin, members, abandoned.get().id().node());
+        }
+        admin.addPeer(members, target.address(), target.role());
+    }
+
+    /**
+     * Rebuilds the missing chunks of striped objects, and returns a result for each shard in which something was wrong.
+     *
+     * @param nodes limits it to the shards that have chunks on these nodes
+     * @param scrub whether to read every chunk and rewrite the damaged ones; otherwise only shards with a finding are visited
+     */
+    public List<Result> chunks(Predicate<NodeId> nodes, Optional<ShardId> shard, boolean scrub, boolean dryRun) {
+        ClusterStatus status = ClusterStatus.of(census());
+        Set<String> reported = status.findings().stream()
+                .filter(finding -> finding.code() == ClusterFinding.Code.STRIPES_DEGRADED
+                        || finding.code() == ClusterFinding.Code.STRIPES_LOST)
+                .map(ClusterFinding::shard)
+                .collect(Collectors.toSet());
+        return status.shards().stream()
+                .filter(found ->
+                        found.lifecycle() == ShardRecord.State.ACTIVE && (scrub || reported.contains(found.name())))
+                .flatMap(found -> found.leader().stream())
+                .filter(leader ->
+                        !leader.isStandby() && shard.orElse(leader.shard()).equals(leader.shard()))
+                .flatMap(leader -> new ChunkRepair(admin, leader.shard(), leader.node(), progress)
+                        .run(nodes, scrub, dryRun).stream())
+                .toList();
     }
 
     /** The node holds each call for a moment, and ends the job if it makes no progress. */

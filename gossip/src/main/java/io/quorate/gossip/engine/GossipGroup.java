@@ -153,6 +153,11 @@ final class GossipGroup implements MultiMasterGroup {
     }
 
     @Override
+    public boolean awaitsRemoval() {
+        return running.filter(ReplicaLoop::isHandedOver).isPresent();
+    }
+
+    @Override
     public boolean isIdle() {
         return running.map(ReplicaLoop::waitingBytes).orElse(0L) == 0;
     }

@@ -72,6 +72,10 @@ final class Handover {
         return Files.exists(files.handedOver(core.replicas().version() - 1));
     }
 
+    boolean isComplete() {
+        return completedVersion >= core.replicas().version();
+    }
+
     Optional<String> refusal() {
         return attempts.isEmpty() && completedVersion < core.replicas().version()
                 ? Optional.empty()

@@ -66,6 +66,7 @@ final class ReplicaLoop {
     private Optional<String> snapshotProblem = Optional.empty();
     private volatile Optional<String> stopped = Optional.empty();
     private volatile Published published;
+    private volatile boolean handedOver;
 
     /** Replays the log onto the restored store. The caller closes the log if this fails. */
     ReplicaLoop(GroupParts parts, ReplicaFile file, ReplicaLog replicaLog) throws IOException {
@@ -99,6 +100,10 @@ final class ReplicaLoop {
         this.fetch = new SnapshotFetch(parts);
         this.awaited = new AwaitedFile(parts.files().awaited(), core.awaited());
         publish();
+    }
+
+    boolean isHandedOver() {
+        return handedOver;
     }
 
     Published published() {
@@ -432,6 +437,7 @@ final class ReplicaLoop {
                         .map(peer -> "this replica and " + peer
                                 + " each have writes that only a checkpoint holds; if that lasts, stop one of the nodes,"
                                 + " run 'quorate peers remove' for it, start it again and see 'quorate salvage'"));
+        handedOver = stopped.isEmpty() && handover.isComplete();
         published = Published.of(core, links.file(), applied, fetch.receivedBytes(), problem.or(() -> snapshotProblem));
     }
 

@@ -9,6 +9,7 @@ import io.quorate.server.http.Lane;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.status.StatusRequest;
@@ -105,6 +106,8 @@ public final class ClusterApi implements NodeModule {
                         Set.of(ApiInput.TIMEOUT),
                         ShardApi::changeSlot),
                 admin("DELETE", SLOT, LogOps.CHANGE_SLOT, ShardApi::dropSlot, ApiInput.CONFIRM),
+                status("losses", LossOps.LIST, LossApi::list, ApiInput.TIMEOUT),
+                admin("DELETE", "losses/{loss}", LossOps.CLEAR, LossApi::acknowledge, ApiInput.CONFIRM),
                 status("planner", FailoverModule.STATUS, PlannerApi::status, ApiInput.TIMEOUT),
                 admin("PATCH", "planner", FailoverModule.SET_POLICY, PlannerApi::changePolicy),
                 status("planner/plan", FailoverModule.PLAN, PlannerApi::plan, ApiInput.TIMEOUT),

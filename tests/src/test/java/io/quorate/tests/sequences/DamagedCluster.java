@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
@@ -125,6 +126,18 @@ final class DamagedCluster implements AutoCloseable {
             assertThat(copy.shard().engine()).as(copy.toString()).isEqualTo("gossip");
             run("salvage discard " + copy.id() + " --yes");
         });
+    }
+
+    /** Only a gossip replica can lose writes here. */
+    void acknowledgeLosses() {
+        try (ClusterAdmin admin = admin()) {
+            for (PossibleLoss loss : admin.typed().possibleLosses()) {
+                assertThat(shards.get(loss.shard().value()).consensus().isMultiMaster())
+                        .as(loss.toString())
+                        .isTrue();
+                admin.typed().acknowledgeLoss(loss.id());
+            }
+        }
     }
 
     void awaitHealthy() {

@@ -72,6 +72,7 @@ class DamagedFilesTest {
             cluster.awaitKeys(2);
             System.out.println(cluster.run("repair"));
             cluster.discardGossipCopies();
+            cluster.acknowledgeLosses();
             cluster.awaitHealthy();
         } while (covered.size() > before);
         cluster.awaitKeys(3);

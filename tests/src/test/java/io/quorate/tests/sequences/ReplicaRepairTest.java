@@ -142,6 +142,9 @@ class ReplicaRepairTest {
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(cluster.run("repair --dry-run")).contains("nothing needs"));
 
+        assertThat(cluster.run("losses list")).contains("the replica on n2");
+        cluster.acknowledgeLosses();
+
         // A gossip replica that still runs hands its writes over, so no copy remains. A witness stays one.
         cluster.run("snapshot take gossip");
         flip(third, "gossip", "OPTIONS");

@@ -114,6 +114,11 @@ public interface MultiMasterGroup {
     /** Returns the version of the roster that added this replica, or -1 while it waits to be added. */
     long joinedVersion();
 
+    /** Returns whether a {@link #handOver} has completed, and the removal that it prepares has not followed yet. */
+    default boolean awaitsRemoval() {
+        return false;
+    }
+
     /** Returns true if no write waits for its outcome. */
     boolean isIdle();
 

@@ -12,6 +12,8 @@ public record ReplicaProblem(Kind kind, String text) {
         CLOSED,
         /** It was stopped because it differs from the majority. */
         DIVERGED,
+        /** A gossip replica has handed its writes over and takes no more, but has not been removed yet. */
+        LEAVING,
         /** Its disk is below the reserve. It still logs a leader's entries, but takes no writes itself. */
         DISK_FULL,
         /** It differs from other replicas and no majority says which is right, so it serves. */

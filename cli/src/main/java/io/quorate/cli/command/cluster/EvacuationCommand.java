@@ -133,7 +133,7 @@ abstract class EvacuationCommand extends OnCluster implements Callable<Integer> 
             return evacuation.drain(policy.spares(), policy.maintenance());
         }
 
-        private static FailoverPolicy policy(ClusterAdmin admin) {
+        static FailoverPolicy policy(ClusterAdmin admin) {
             try {
                 return FailoverAdmin.of(admin).policy();
             } catch (AdminException e) {

@@ -2,6 +2,7 @@ package io.quorate.cli.command.cluster;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnCluster;
+import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.repair.ClusterRepair;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
@@ -10,6 +11,7 @@ import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "repair",
         description = {
-            "Refills damaged and missing replicas, and wiped nodes, from the other replicas.",
+            "Refills damaged and missing replicas, wiped nodes, missing voters and lost chunks.",
             "",
             "Each replica leaves its shard and joins it as a new member, while the shard serves. The damaged files are kept until it is"
                     + " whole, and those of a gossip replica until 'quorate salvage discard'. If the command or a node is killed, repeat it.",
@@ -34,7 +36,9 @@ public final class RepairCommand extends OnCluster implements Callable<Integer> 
     @Option(names = "--node", paramLabel = "NODE", description = "Repair only this node. Default: all nodes")
     private NodeId node;
 
-    @Option(names = "--scrub", description = "First read all checkpoints and closed log segments, at full speed.")
+    @Option(
+            names = "--scrub",
+            description = "Also read all checkpoints, closed log segments and chunks, at full speed.")
     private boolean scrub;
 
     @Option(names = "--dry-run", description = "Only show what needs a repair.")
@@ -64,10 +68,9 @@ public final class RepairCommand extends OnCluster implements Callable<Integer> 
                         .noneMatch(known -> known.peer().node().equals(node))) {
             throw new AdminException("UNKNOWN_NODE", "the cluster has no node " + node);
         }
-        ClusterRepair repair = new ClusterRepair(admin, output()::progress);
+        ClusterRepair repair = new ClusterRepair(admin, output()::progress, targets(admin));
         List<String> problems = repair.check(this::isChosen, Optional.ofNullable(shard), scrub);
-        List<Repair> repairs = new ArrayList<>();
-        List<String> lines = new ArrayList<>(problems);
+        List<ClusterRepair.Result> results = new ArrayList<>();
         boolean complete = problems.isEmpty();
         for (ClusterRepair.Task task : repair.plan(found -> isChosen(found.node())
                 && (shard == null || found.shard().orElse(shard).equals(shard)))) {
@@ -79,6 +82,20 @@ public final class RepairCommand extends OnCluster implements Callable<Integer> 
                             task, false, obstacle.orElse("would be repaired, because " + task.reason()))
                     : repair.run(task);
             complete &= dryRun ? obstacle.isEmpty() : result.repaired();
+            results.add(result);
+        }
+        for (ClusterRepair.Result result : repair.chunks(this::isChosen, Optional.ofNullable(shard), scrub, dryRun)) {
+            complete &= result.task().obstacle().isEmpty();
+            results.add(result);
+        }
+        return print(results, problems, complete);
+    }
+
+    private int print(List<ClusterRepair.Result> results, List<String> problems, boolean complete) {
+        List<Repair> repairs = new ArrayList<>();
+        List<String> lines = new ArrayList<>(problems);
+        for (ClusterRepair.Result result : results) {
+            ClusterRepair.Task task = result.task();
             repairs.add(new Repair(
                     task.kind(), task.node(), task.shard(), task.reason(), result.repaired(), result.detail()));
             lines.add(task.subject() + ": " + (dryRun || result.repaired() ? "" : "not repaired: ") + result.detail());
@@ -87,6 +104,11 @@ public final class RepairCommand extends OnCluster implements Callable<Integer> 
                 new Json(dryRun, complete, repairs, problems),
                 lines.isEmpty() ? "nothing needs a repair" : String.join(System.lineSeparator(), lines));
         return (complete ? ExitCode.OK : ExitCode.PARTLY).status();
+    }
+
+    private static ClusterRepair.Targets targets(ClusterAdmin admin) {
+        FailoverPolicy policy = EvacuationCommand.Drain.policy(admin);
+        return new ClusterRepair.Targets(Set.of(), policy.spares(), policy.maintenance());
     }
 
     private boolean isChosen(NodeId other) {

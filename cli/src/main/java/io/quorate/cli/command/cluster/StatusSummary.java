@@ -56,7 +56,15 @@ record StatusSummary(Census census, ClusterStatus status) {
         List<String> problems = new ArrayList<>();
         List<String> silent = findings(Code.NODE_DOWN).map(ClusterFinding::node).toList();
         problems.add(some(silent, silent.size() == 1 ? " does not answer" : " do not answer"));
+        problems.add(some(messages(Code.POSSIBLE_LOSS, Code.STRIPES_LOST), ""));
         problems.addAll(messages(Code.NODE_NOT_SERVING));
+        problems.add(some(
+                messages(
+                        Code.VOTERS_MISSING,
+                        Code.STRIPES_DEGRADED,
+                        Code.CHECKPOINT_FAILING,
+                        Code.IDEMPOTENCY_KEYS_FULL),
+                ""));
         problems.add(some(messages(Code.ACCESS_FILE_REJECTED), ""));
         problems.add(some(
                 messages(

@@ -149,6 +149,7 @@ public final class Failures {
                     "UNKNOWN_PEER",
                     "UNKNOWN_NODE",
                     "UNKNOWN_REPLICA",
+                    "UNKNOWN_LOSS",
                     "TRUNCATED",
                     "POSITION_GONE",
                     "SHARD_REPLACED" -> ExitCode.NOT_FOUND;

@@ -137,6 +137,50 @@ class StatusSummaryTest {
         }
     }
 
+    /** Judges a shard whose replicas on n1 and n2 know only each other. */
+    private static List<Code> withoutTheThird(ObjectNode record, String thirdIncarnation) {
+        Optional<JsonNode> registered = registered(1, 2, 3);
+        ((ObjectNode) registered.orElseThrow().get(2)).put("peer", "n3" + thirdIncarnation);
+        String engine = record.at("/descriptor/consensus").asText("raft");
+        return of(
+                        registered,
+                        shards(record),
+                        up(1, replica("orders", 1, 1).put("consensus", engine).<ObjectNode>set("peers", peers(1, 2))),
+                        up(2, replica("orders", 2, 1).put("consensus", engine).<ObjectNode>set("peers", peers(1, 2))),
+                        up(3).put("peer", "n3" + thirdIncarnation))
+                .status()
+                .findings()
+                .stream()
+                .map(ClusterFinding::code)
+                .toList();
+    }
+
+    @Test
+    void aShardWithFewerVotersThanItDeclaresIsDegraded() {
+        ObjectNode declaring = record("orders", "ACTIVE", 1, 2);
+        declaring.putObject("declaredVoters").put("count", 3);
+
+        assertThat(withoutTheThird(declaring, LIFE)).containsExactly(Code.VOTERS_MISSING, Code.SHARD_AT_RISK);
+    }
+
+    @Test
+    void aShardThatDeclaresNothingLacksAVoterOnlyWhileItListsAWipedOne() {
+        assertThat(withoutTheThird(record("orders", "ACTIVE", 1, 2), LIFE)).isEmpty();
+        assertThat(withoutTheThird(record("orders", "ACTIVE", 1, 2, 3), LIFE))
+                .as("an interrupted removal")
+                .isEmpty();
+        assertThat(withoutTheThird(record("orders", "ACTIVE", 1, 2, 3), ".0000000000000002"))
+                .contains(Code.VOTERS_MISSING);
+    }
+
+    @Test
+    void aGossipShardLacksAReplicaThatOnlyTheMetadataKnows() {
+        ObjectNode gossip = record("orders", "ACTIVE", 1, 2, 3);
+        gossip.withObject("/descriptor").put("consensus", "gossip");
+
+        assertThat(withoutTheThird(gossip, LIFE)).containsExactly(Code.REPLICA_MISSING);
+    }
+
     @Test
     void whereAllAnswerAndAreWellItIsHealthy() {
         StatusSummary summary = of(

@@ -527,6 +527,10 @@ public final class ClusterAdmin implements AutoCloseable {
                 .answer();
     }
 
+    MemberChanges memberChanges() {
+        return members;
+    }
+
     ClusterCalls calls() {
         return calls;
     }

@@ -4,6 +4,7 @@ import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -12,6 +13,7 @@ import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.stripe.ChunkHost;
+import io.quorate.statemachine.stripe.DestroyedFiles;
 import io.quorate.statemachine.stripe.GrpcChunkNodes;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.slf4j.LoggerFactory;
 
 /** The striped objects of a shard, over the network. Blocking; thread-safe. API: stable. */
 public final class ClusterObjects implements AutoCloseable {
@@ -41,12 +44,15 @@ public final class ClusterObjects implements AutoCloseable {
     private final UUID group;
     private final UUID chunkGroup;
     private final GrpcChunkNodes nodes;
+    private final ShardDescriptor descriptor;
+    private final DestroyedFiles losses;
 
     ClusterObjects(ClusterCalls calls, Optional<TlsFiles> tls, Optional<AccessToken> token, ShardId shard) {
         this.calls = calls;
         this.shard = shard;
         ReplicaStatus leader = calls.awaitLeader(shard, calls.deadline());
-        ShardDescriptor descriptor = leader.descriptor().orElseThrow();
+        this.descriptor = leader.descriptor().orElseThrow();
+        this.losses = new DestroyedFiles(loss -> calls.onMetadata(LossOps.RECORD, loss));
         this.group = descriptor.groupId();
         this.chunkGroup = descriptor.chunkGroupId();
         Map<NodeId, ChunkHost> hosts = ChunkHosts.ask(calls);
@@ -102,7 +108,27 @@ public final class ClusterObjects implements AutoCloseable {
 
         @Override
         public Lsn change(StripeCommand command) throws IOException {
-            return command instanceof StripeCommand.Tier tier ? tier(tier) : commit(command);
+            Lsn lsn = command instanceof StripeCommand.Tier tier ? tier(tier) : commit(command);
+            if (command instanceof StripeCommand.Delete delete) {
+                clearLoss(delete);
+            }
+            return lsn;
+        }
+
+        @Override
+        public void destroyed(StripedObject object, long stripe) {
+            losses.report(descriptor, object, stripe);
+        }
+
+        /** A file that was deleted on purpose is no loss any more. One attempt is enough, because an operator can still acknowledge it. */
+        private void clearLoss(StripeCommand.Delete delete) {
+            LossOps.Id id = new LossOps.Id(LossOps.idOfFile(descriptor, delete.name(), delete.version()));
+            try {
+                calls.call(calls.locateLeader(ShardId.METADATA, List.of()).address(), LossOps.CLEAR, id);
+            } catch (AdminException e) {
+                LoggerFactory.getLogger(ClusterObjects.class)
+                        .debug("[{}] any possible loss of {} stays: {}", shard, delete.name(), e.getMessage());
+            }
         }
 
         /** The policy is a part of the topology, whose version grows behind it: no file that shows the old policy has the new version. */

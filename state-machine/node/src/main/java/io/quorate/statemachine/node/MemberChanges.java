@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.LeaderSpread;
 import io.quorate.statemachine.cluster.admin.RemainingVoters;
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.LeaderMove;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
@@ -52,6 +53,16 @@ final class MemberChanges {
 
     /** A voter that was just opened takes part by then, if nothing is wrong with it. */
     private static final Duration OPENING = Duration.ofSeconds(5);
+
+    /** Why a member is removed. */
+    enum Purpose {
+        /** The shard is to be smaller. */
+        SHRINK,
+        /** The same, and the operator has confirmed that the writes which only this member has are given up. */
+        GIVE_UP,
+        /** Another member has or will have its place. */
+        REPLACE
+    }
 
     MemberChanges(ClusterCalls calls, Duration patience, Consumer<String> progress) {
         this.calls = calls;
@@ -330,9 +341,16 @@ final class MemberChanges {
      * @return the leader's last status
      */
     ReplicaStatus noteMembers(ShardId shard, long deadline) {
+        return noteMembers(shard, Optional.empty(), deadline);
+    }
+
+    private ReplicaStatus noteMembers(ShardId shard, Optional<DeclaredVoters.Removal> removal, long deadline) {
         return calls.eventually(deadline, "the members of shard " + shard + " to be recorded", () -> {
             ReplicaStatus leader = leader(shard);
-            ShardOps.Members arguments = new ShardOps.Members(shard.value(), leader.generation(), leader.peers());
+            ShardOps.Members arguments = new ShardOps.Members(
+                    shard.value(), leader.generation(), leader.peers(), true, removal.filter(it -> member(
+                                    leader, it.node())
+                            .isEmpty()));
             calls.onMetadata(ShardOps.NOTE_MEMBERS, arguments, deadline);
             ReplicaStatus after = leader(shard);
             if (!MemberCondition.membersIn(after).equals(MemberCondition.membersIn(leader))) {
@@ -347,29 +365,41 @@ final class MemberChanges {
      * majority.
      */
     void remove(ShardId shard, NodeId node) {
-        remove(asFound(shard), node);
+        remove(shard, node, Purpose.SHRINK);
+    }
+
+    void remove(ShardId shard, NodeId node, Purpose purpose) {
+        remove(asFound(shard), node, purpose);
     }
 
     /** The same under a condition; returns the expected members with this change. */
     ShardMembers remove(MemberCondition condition, NodeId node) {
+        return remove(condition, node, Purpose.SHRINK);
+    }
+
+    ShardMembers remove(MemberCondition condition, NodeId node, Purpose purpose) {
         long deadline = calls.deadline();
         ShardId shard = condition.shard();
         // before anything changes: that there is no such node is a refusal
         Optional<Peer> found = condition.expected().on(node).or(() -> registered(node, deadline));
         if (found.isEmpty() && new CompletedChanges(calls, progress).wasRemoved(node)) {
-            condition.checkRemoval(calls.awaitLeaderOrMaster(shard, deadline), node);
+            ReplicaStatus status = calls.awaitLeaderOrMaster(shard, deadline);
+            condition.checkRemoval(status, node);
+            if (!status.isMultiMaster()) { // The shard may still keep a place for it.
+                noteMembers(shard, removal(status, node, purpose), deadline);
+            }
             return condition.expected();
         }
         Peer known = found.orElseThrow(() -> new AdminException("UNKNOWN_PEER", "the cluster has no node " + node));
         ShardDescriptor descriptor = descriptorOf(calls.awaitLeaderOrMaster(shard, deadline));
         if (descriptor.consensus().isMultiMaster()) {
-            new RosterChanges(calls, descriptor, condition, progress).remove(known);
+            new RosterChanges(calls, descriptor, condition, progress).remove(known, purpose == Purpose.GIVE_UP);
             return condition.expected().without(node);
         }
         ReplicaStatus before =
                 calls.eventually(deadline, "removal of " + node, () -> takeOut(condition, known, deadline));
         // also where it is no member (any more): a removal that was broken off before this goes on here
-        ReplicaStatus after = noteMembers(shard, calls.afterProgress(deadline));
+        ReplicaStatus after = noteMembers(shard, removal(before, node, purpose), calls.afterProgress(deadline));
         if (member(after, node).isPresent()) {
             throw new AdminException(
                     ShardMembers.CHANGED,
@@ -381,10 +411,44 @@ final class MemberChanges {
         return condition.expected().without(node);
     }
 
-    /** Removes a member without recording that in the metadata or deleting its replica. */
+    private static Optional<DeclaredVoters.Removal> removal(ReplicaStatus before, NodeId node, Purpose purpose) {
+        boolean voted = member(before, node).filter(peer -> peer.role().votes()).isPresent();
+        return purpose == Purpose.REPLACE ? Optional.empty() : Optional.of(new DeclaredVoters.Removal(node, voted));
+    }
+
+    /** As {@link #takeOut(MemberCondition, Peer, NodeId)}, for a member whose own node is to join again. */
     void takeOut(MemberCondition condition, Peer member) {
+        takeOut(condition, member, member.id().node());
+    }
+
+    /** Removes a member without deleting its replica. The metadata still lists it, and keeps a voter's place for the successor. */
+    void takeOut(MemberCondition condition, Peer member, NodeId successor) {
+        keepPlace(condition.expected(), member.id().node(), successor);
         long deadline = calls.deadline();
         calls.eventually(deadline, "removal of " + member.id().node(), () -> takeOut(condition, member, deadline));
+        // Another caller may have recorded the members in between, which ends the declaration of a complete shard.
+        keepPlace(condition.expected(), member.id().node(), successor);
+    }
+
+    private void keepPlace(ShardMembers members, NodeId leaving, NodeId successor) {
+        Optional<Role> role = members.on(leaving).map(Peer::role).filter(Role::votes);
+        if (role.isEmpty()) {
+            return;
+        }
+        DeclaredVoters.Vacancy vacancy = new DeclaredVoters.Vacancy(leaving, successor, role.get());
+        try {
+            calls.onMetadata(
+                    ShardOps.VACATE,
+                    new ShardOps.Vacate(
+                            members.shard().value(),
+                            members.generation(),
+                            DeclaredVoters.among(members.peers()),
+                            vacancy));
+        } catch (AdminException e) {
+            if (!e.error().equals("UNKNOWN_OPERATION")) { // A metadata leader of release 0.3 keeps no places.
+                throw e;
+            }
+        }
     }
 
     /**

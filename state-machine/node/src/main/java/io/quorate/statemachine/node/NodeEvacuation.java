@@ -153,7 +153,9 @@ public final class NodeEvacuation {
         void closeToNewData() {
             if (!dryRun) {
                 admin.typed().useNode(node, ChunkUse.NONE);
-                survey.leftovers().forEach(shard -> attempt("shard " + shard, () -> admin.removePeer(shard, node)));
+                survey.leftovers()
+                        .forEach(shard -> attempt("shard " + shard, () -> admin.memberChanges()
+                                .remove(shard, node, MemberChanges.Purpose.REPLACE)));
             }
         }
 

@@ -2,6 +2,8 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
 import java.util.Set;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
@@ -31,6 +33,20 @@ public final class NodeModules {
     /** Returns the connections of an admin, over which a module's client calls the module's operations. */
     public static ClusterCalls calls(ClusterAdmin admin) {
         return admin.calls();
+    }
+
+    /** As {@link ClusterAdmin#removePeer(ShardMembers, NodeId)}, but the shard should still have as many voters as before. */
+    public static ShardMembers removeKeepingPlace(ClusterAdmin admin, ShardMembers expected, NodeId node) {
+        return admin.memberChanges()
+                .remove(
+                        new MemberCondition(expected, MemberCondition.Scope.MEMBERS_AT_LEADER),
+                        node,
+                        MemberChanges.Purpose.REPLACE);
+    }
+
+    /** As {@link ClusterAdmin#removePeer(ShardId, NodeId)}, for a member whose writes an operator has agreed to give up. */
+    public static void removeLost(ClusterAdmin admin, ShardId shard, NodeId node) {
+        admin.memberChanges().remove(shard, node, MemberChanges.Purpose.GIVE_UP);
     }
 
     /** Puts an interceptor before all services of the nodes that a builder starts. */

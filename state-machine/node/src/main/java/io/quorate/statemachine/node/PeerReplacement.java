@@ -156,7 +156,8 @@ final class PeerReplacement {
             }
             if (leavesFirst) {
                 progress.accept(leaving.id() + " leaves shard " + shard);
-                changes.takeOut(condition.withMembers(members), leaving);
+                changes.takeOut(
+                        condition.withMembers(members), leaving, newcomer.id().node());
                 members = members.without(old);
             }
         }
@@ -208,6 +209,6 @@ final class PeerReplacement {
             changes.noteMembers(shard, calls.deadline());
             return members;
         }
-        return changes.remove(condition.withMembers(members), old);
+        return changes.remove(condition.withMembers(members), old, MemberChanges.Purpose.REPLACE);
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.bootstrap.ClusterBootstrap;
 import io.quorate.statemachine.cluster.controller.ShardReconciler;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.Attempts;
@@ -22,6 +23,7 @@ import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.node.ops.ClaimedNode;
 import io.quorate.statemachine.node.ops.LocalNode;
+import io.quorate.statemachine.node.ops.LossOperations;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.ModuleHost;
 import io.quorate.statemachine.node.ops.NodeOperations;
@@ -33,6 +35,7 @@ import io.quorate.statemachine.node.watch.AddressRecords;
 import io.quorate.statemachine.node.watch.CertificateWatch;
 import io.quorate.statemachine.node.watch.ChunkHosts;
 import io.quorate.statemachine.node.watch.EndedArchives;
+import io.quorate.statemachine.node.watch.LossReports;
 import io.quorate.statemachine.node.watch.MembershipWatch;
 import io.quorate.statemachine.node.watch.NodeClaims;
 import io.quorate.statemachine.node.watch.SalvageReports;
@@ -57,6 +60,7 @@ import io.quorate.statemachine.service.StreamLimits;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.ship.StandbyShippers;
+import io.quorate.statemachine.stripe.ChunkSurveys;
 import io.quorate.statemachine.stripe.GrpcChunkNodes;
 import io.quorate.statemachine.stripe.StripeKeeper;
 import io.quorate.topology.ClusterId;
@@ -76,6 +80,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -107,6 +112,7 @@ public final class QuorateNode implements AutoCloseable {
     private final NodeChunks chunks;
     private final GrpcChunkNodes chunkNodes;
     private final StripeKeeper keeper;
+    private final LossReports losses;
     private final NodeOperations operations;
     private final ModuleHost modules;
     private final SalvageReports salvage;
@@ -245,11 +251,11 @@ public final class QuorateNode implements AutoCloseable {
                 extras.bootstrap().map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), config.tls()));
         this.client = new EmbeddedClient(this, config, bootstrap);
         this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
-        this.chunkNodes = new GrpcChunkNodes(
-                () -> identity().cluster().orElseThrow(),
-                new ChunkHosts(config.address(), config.tls(), this::addressOf),
-                config.tls());
-        this.keeper = new StripeKeeper(chunkNodes, this::shards, this::activeShards, this::sweepChunks);
+        ChunkHosts chunkHosts = new ChunkHosts(config.address(), config.tls(), this::addressOf);
+        this.chunkNodes = new GrpcChunkNodes(() -> identity().cluster().orElseThrow(), chunkHosts, config.tls());
+        this.losses =
+                new LossReports(directory.path(), config.tls(), () -> identity().cluster(), this::contacts);
+        this.keeper = new StripeKeeper(chunkNodes, this::shards, this::activeShards, this::sweepChunks, losses::record);
         this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom());
         this.operations = new NodeOperations(
                 new Self(),
@@ -264,11 +270,14 @@ public final class QuorateNode implements AutoCloseable {
         this.claims = new NodeClaims(config.node(), extras.bootstrap(), config.tls());
         this.claimed = new ClaimedNode(new Self(), directory, bootstrap, claim, claims::forward);
         claimed.addTo(operations);
+        new LossOperations(new Self(), losses::unsent).addTo(operations);
         this.endedArchives = new EndedArchives(config.address(), config.tls());
         this.modules = new ModuleHost(
                 new Self(),
                 operations,
-                new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()));
+                new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()),
+                losses);
+        modules.attach(new ChunkHealthModule(new ChunkSurveys(chunkNodes, chunkHosts::refresh, keeper::rebuildSoon)));
         modules.attach(new RecoveryOperations(chunks));
         modules.attach(new RepairModule(setAside, config.seeds()));
         this.nodes = new AdminClient(config.tls());
@@ -297,6 +306,13 @@ public final class QuorateNode implements AutoCloseable {
             directory.close();
             throw e;
         }
+    }
+
+    private Collection<String> contacts() {
+        List<String> contacts = new ArrayList<>(config.seeds());
+        contacts.add(config.address());
+        host().ifPresent(served -> contacts.addAll(served.shards().addresses().addresses()));
+        return contacts;
     }
 
     private void reportSalvage() {
@@ -342,6 +358,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private synchronized void open() throws IOException {
+        losses.load();
         if (bootstrap.isPresent()) {
             bootstrap.get().load(config.applications().names());
         }
@@ -370,6 +387,7 @@ public final class QuorateNode implements AutoCloseable {
         repeat("the check of claims on nodes", this::checkClaims, RECONCILE_MILLIS);
         repeat("the audit log's summary", access::flushAudit, 1000);
         repeat("the report of set-aside replicas", this::reportSalvage, RECONCILE_MILLIS);
+        repeat("the report of possible losses", losses::poll, RECONCILE_MILLIS);
         keeper.start();
         bootstrap.ifPresent(ClusterBootstrap::start);
     }
@@ -488,9 +506,12 @@ public final class QuorateNode implements AutoCloseable {
                 chunkNodes,
                 InstantSource.system());
         host = opening.open(hosting, shards -> services(cluster, shards));
+        host.shards()
+                .onHandedOver(replica -> losses.withdraw(LossOps.idOfReplica(
+                        replica.descriptor(), identity().peer(), replica.group().joinedVersion())));
         lineage.ifPresent(LineageKeeper::start);
         takeover.ifPresent(
-                work -> work.start(host.shards(), shard -> lineage.ifPresent(it -> it.promotedItself(shard))));
+                work -> work.start(host.shards(), losses, shard -> lineage.ifPresent(it -> it.promotedItself(shard))));
         modules.start(host.shards());
     }
 

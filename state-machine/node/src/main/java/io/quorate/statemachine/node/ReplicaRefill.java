@@ -72,9 +72,7 @@ final class ReplicaRefill {
                 leave(shard, members, self.get());
             }
             changes.admit(asFound(changes.members(name)), self.get());
-            if (recorded(name).flatMap(now -> selfAmong(now.peers())).isEmpty()) {
-                changes.noteMembers(name, calls.deadline());
-            }
+            changes.noteMembers(name, calls.deadline());
             discardCopies(shard);
         }
         local.end(name);
@@ -137,7 +135,7 @@ final class ReplicaRefill {
                     && running.descriptor().groupId().equals(shard.groupId())
                     && roster.tryHandOver(self, running.group().joinedVersion());
             local.clear(shard, !handedOver);
-            roster.renew(self);
+            roster.renew(self, handedOver || !local.copiesOf(shard).isEmpty());
         }
         roster.add(self);
     }

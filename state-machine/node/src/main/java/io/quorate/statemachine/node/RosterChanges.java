@@ -41,15 +41,29 @@ final class RosterChanges {
         this.progress = progress;
     }
 
-    private MemberOps.Roster send(MemberOps.Edit edit, Optional<MemberOps.Expected> expected, boolean dryRun) {
+    private MemberOps.Roster send(
+            MemberOps.Edit edit,
+            Optional<MemberOps.Expected> expected,
+            boolean dryRun,
+            Optional<Boolean> mayLoseWrites) {
         long generation = condition.expected().generation().value();
         return calls.onMetadata(
-                MemberOps.CHANGE_ROSTER, new MemberOps.Change(shard.shard(), generation, edit, expected, dryRun));
+                MemberOps.CHANGE_ROSTER,
+                new MemberOps.Change(shard.shard(), generation, edit, expected, dryRun, mayLoseWrites));
     }
 
-    private ReplicaRoster decide(MemberOps.Edit edit) {
+    private ReplicaRoster read() {
+        return decide(MemberOps.Edit.NONE, false);
+    }
+
+    /** @param mayLoseWrites makes the metadata record a possible loss together with the change */
+    private ReplicaRoster decide(MemberOps.Edit edit, boolean mayLoseWrites) {
         boolean conditional = condition.scope() != MemberCondition.Scope.GENERATION;
-        return send(edit, conditional ? MemberCondition.on(condition.expected()) : Optional.empty(), false)
+        return send(
+                        edit,
+                        conditional ? MemberCondition.on(condition.expected()) : Optional.empty(),
+                        false,
+                        Optional.of(mayLoseWrites))
                 .roster();
     }
 
@@ -80,7 +94,7 @@ final class RosterChanges {
 
     /** Returns the replica that an unfinished replacement has added in place of the one on a node. */
     Optional<Peer> successorOf(NodeId old) {
-        MemberOps.Roster current = send(MemberOps.Edit.NONE, Optional.empty(), true);
+        MemberOps.Roster current = send(MemberOps.Edit.NONE, Optional.empty(), true, Optional.empty());
         ReplicaRoster roster = current.roster();
         return roster.peers().stream()
                 .filter(peer -> roster.joined().get(peer) == roster.version())
@@ -90,10 +104,9 @@ final class RosterChanges {
 
     /** Adds the newcomer, and removes the replica on the old node once the newcomer has caught up. Returns the members afterwards. */
     ShardMembers replace(NodeId old, Peer newcomer) {
+        ReplicaRoster before = read();
         ShardMembers seen = new ShardMembers(
-                shard.shard(),
-                shard.generation(),
-                decide(MemberOps.Edit.NONE).joined().keySet());
+                shard.shard(), shard.generation(), before.joined().keySet());
         if (condition.scope() != MemberCondition.Scope.GENERATION) {
             condition.checkReplacement(seen, old, newcomer.id());
         }
@@ -105,10 +118,16 @@ final class RosterChanges {
             throw PeerReplacement.alreadyAMember(
                     shard.shard(), old, newcomer.id().node());
         }
-        expecting(seen).add(newcomer, Optional.of(old));
+        boolean wiped = leaving.isPresent() && newcomer.id().node().equals(old);
+        expecting(seen)
+                .add(
+                        newcomer,
+                        Optional.of(old),
+                        wiped && handover(before, leaving.get()).mayHaveTakenWrites());
         progress.accept("completing the replacement of " + old + " in shard " + shard.shard());
         if (!newcomer.id().node().equals(old)) {
-            leaving.or(() -> condition.expected().on(old)).ifPresent(expecting(seen.with(newcomer))::remove);
+            leaving.or(() -> condition.expected().on(old))
+                    .ifPresent(gone -> expecting(seen.with(newcomer)).remove(gone, false));
         } else {
             leaving.ifPresent(gone -> progress.accept(gone.id() + " is gone; " + AbsentReplicas.OUTSTANDING_WRITES));
         }
@@ -118,23 +137,33 @@ final class RosterChanges {
     /** Returns true if another replica has confirmed all writes of this one, which then takes no more. */
     boolean tryHandOver(Peer member, long joinedVersion) {
         try {
-            ReplicaRoster roster = decide(MemberOps.Edit.NONE);
+            ReplicaRoster roster = read();
             // A replica with an earlier origin answers without handing anything over.
             return roster.joined().getOrDefault(member, Long.MAX_VALUE) == joinedVersion
-                    && new RosterHandover(calls, shard, roster, member).attempt(calls.deadline());
+                    && handover(roster, member).attempt(calls.deadline()) == RosterHandover.Outcome.KEPT;
         } catch (AdminException e) {
             progress.accept(member.id().node() + " cannot hand its writes over: " + e.getMessage());
             return false;
         }
     }
 
-    /** Gives a member that has lost its replica a new origin, in one change. */
-    void renew(Peer member) {
-        ReplicaRoster before = decide(MemberOps.Edit.NONE);
+    private RosterHandover handover(ReplicaRoster roster, Peer leaving) {
+        return new RosterHandover(calls, shard, roster, leaving);
+    }
+
+    /**
+     * Gives a member that has lost its replica a new origin, in one change.
+     *
+     * @param writesKept whether another replica or a set-aside copy has all its writes
+     */
+    void renew(Peer member, boolean writesKept) {
+        ReplicaRoster before = read();
         NodeId node = member.id().node();
         Peer listed = before.on(node).orElseThrow(() -> PeerReplacement.notAMember(shard.shard(), node));
-        ReplicaRoster after = decide(new MemberOps.Edit(
-                Optional.of(listed), Optional.of(node), Optional.empty(), Optional.of(before.version())));
+        ReplicaRoster after = decide(
+                new MemberOps.Edit(
+                        Optional.of(listed), Optional.of(node), Optional.empty(), Optional.of(before.version())),
+                !writesKept && handover(before, listed).mayHaveTakenWrites());
         if (after.joined().getOrDefault(listed, -1L) <= before.version()) {
             throw new AdminException(
                     ShardMembers.CHANGED,
@@ -148,13 +177,13 @@ final class RosterChanges {
     }
 
     void add(Peer peer) {
-        add(peer, Optional.empty());
+        add(peer, Optional.empty(), false);
     }
 
-    private void add(Peer peer, Optional<NodeId> replaces) {
+    private void add(Peer peer, Optional<NodeId> replaces, boolean mayLoseWrites) {
         new EngineChecks(calls).checkJoining(shard, shard.peers(), peer, calls.deadline());
-        ReplicaRoster roster =
-                decide(new MemberOps.Edit(Optional.of(peer), replaces, Optional.empty(), Optional.empty()));
+        ReplicaRoster roster = decide(
+                new MemberOps.Edit(Optional.of(peer), replaces, Optional.empty(), Optional.empty()), mayLoseWrites);
         try {
             open(peer, roster);
         } catch (AdminException e) {
@@ -207,11 +236,14 @@ final class RosterChanges {
         });
     }
 
-    /** @param known the node's replica, or the node as the cluster knows it if it has none */
-    void remove(Peer known) {
+    /**
+     * @param known the node's replica, or the node as the cluster knows it if it has none
+     * @param lossConfirmed whether an operator has agreed to give up the writes that only it has
+     */
+    void remove(Peer known, boolean lossConfirmed) {
         long deadline = calls.deadline();
         calls.eventually(deadline, "removal of " + known.id().node(), () -> {
-            ReplicaRoster before = decide(MemberOps.Edit.NONE);
+            ReplicaRoster before = read();
             Optional<Peer> leaving = before.on(known.id().node());
             ShardMembers seen = new ShardMembers(
                     shard.shard(), shard.generation(), before.joined().keySet());
@@ -221,7 +253,7 @@ final class RosterChanges {
                 throw MemberCondition.changed(condition.expected(), seen);
             }
             try {
-                remove(leaving.orElse(known), before, deadline);
+                remove(leaving.orElse(known), before, lossConfirmed, deadline);
             } catch (AdminException e) {
                 throw MemberCondition.retried(e);
             }
@@ -230,15 +262,19 @@ final class RosterChanges {
     }
 
     /** The removal is conditional on the version, because two replicas that leave at once may each hand over to the other. */
-    private void remove(Peer leaving, ReplicaRoster before, long deadline) {
+    private void remove(Peer leaving, ReplicaRoster before, boolean lossConfirmed, long deadline) {
         NodeId node = leaving.id().node();
-        boolean down = before.on(node).isPresent()
-                && before.joined().size() > 1
-                && !new RosterHandover(calls, shard, before, leaving).attempt(deadline);
-        ReplicaRoster after = decide(new MemberOps.Edit(
-                Optional.empty(), Optional.empty(), Optional.of(node), Optional.of(before.version())));
+        RosterHandover handover = handover(before, leaving);
+        RosterHandover.Outcome outcome =
+                before.on(node).isPresent() && before.joined().size() > 1
+                        ? handover.attempt(deadline)
+                        : RosterHandover.Outcome.KEPT;
+        ReplicaRoster after = decide(
+                new MemberOps.Edit(
+                        Optional.empty(), Optional.empty(), Optional.of(node), Optional.of(before.version())),
+                outcome != RosterHandover.Outcome.KEPT && !lossConfirmed && handover.mayHaveTakenWrites());
         announce(after, after.peers());
-        if (down) {
+        if (outcome == RosterHandover.Outcome.DOWN) {
             progress.accept(leaving.id() + " is down; " + AbsentReplicas.OUTSTANDING_WRITES);
             return;
         }

@@ -6,6 +6,8 @@ import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.node.ops.MembersOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
@@ -29,8 +31,18 @@ final class RosterHandover {
         this.leaving = leaving;
     }
 
-    /** Makes one attempt. Returns false if the node is down, so that nothing can be handed over. */
-    boolean attempt(long deadline) {
+    /** What became of the replica's writes. */
+    enum Outcome {
+        /** Another replica has them, or the node keeps its damaged files for salvage. */
+        KEPT,
+        /** The node answers, but has no replica. */
+        NO_REPLICA,
+        /** The node is down, or has a new disk. */
+        DOWN
+    }
+
+    /** Makes one attempt. */
+    Outcome attempt(long deadline) {
         Peer survivor = roster.peers().stream()
                 .filter(peer -> !peer.equals(leaving) && hasJoined(peer))
                 .findFirst()
@@ -40,8 +52,7 @@ final class RosterHandover {
                                 + leaving.id().node()
                                 + " answers and has caught up, so the removal could lose the shard"));
         if (answers()) {
-            handOver(ClusterCalls.ofOneCall(ClusterCalls.remaining(deadline)));
-            return true;
+            return handOver(ClusterCalls.ofOneCall(ClusterCalls.remaining(deadline)));
         }
         if (mayBeAlive(survivor)) {
             throw new AdminException(
@@ -50,7 +61,18 @@ final class RosterHandover {
                             + survivor.id().node()
                             + " does not consider it dead; it may hold writes that no other replica has");
         }
-        return false;
+        return Outcome.DOWN;
+    }
+
+    /** Returns false if all other replicas say that they have never heard of it. A replica takes no write before one of them has. */
+    boolean mayHaveTakenWrites() {
+        return roster.peers().stream()
+                .filter(peer -> !peer.equals(leaving))
+                .map(peer -> calls.replicaOn(shard.shard(), peer)
+                        .filter(status -> status.self().equals(peer.id()) && status.knowsMembers()))
+                .anyMatch(status -> status.isEmpty()
+                        || status.get().peers().stream()
+                                .anyMatch(member -> member.id().equals(leaving.id())));
     }
 
     private boolean hasJoined(Peer peer) {
@@ -83,16 +105,19 @@ final class RosterHandover {
         }
     }
 
-    private void handOver(Duration timeout) {
+    private Outcome handOver(Duration timeout) {
         MemberOps.Announce arguments =
                 MemberOps.Announce.to(leaving.id(), shard, roster, Math.max(1, timeout.toMillis()));
         try {
             calls.call(leaving, MemberOps.HAND_OVER, arguments, timeout.plus(ClusterCalls.STEP));
+            return Outcome.KEPT;
         } catch (AdminException e) {
             // A node whose addition was interrupted may have no replica.
             if (!e.error().equals("UNKNOWN_SHARD")) {
                 throw e;
             }
+            NodeStatus status = calls.call(leaving, StatusRequest.STATUS, StatusRequest.of(shard.shard()));
+            return status.damaged().containsKey(shard.shard().value()) ? Outcome.KEPT : Outcome.NO_REPLICA;
         }
     }
 }

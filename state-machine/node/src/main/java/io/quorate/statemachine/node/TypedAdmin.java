@@ -6,8 +6,10 @@ import io.quorate.statemachine.cluster.admin.NodeRemoval;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.admin.VersionRaise;
 import io.quorate.statemachine.cluster.metadata.NodeInfo;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.SkipInfo;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.LeaderMove;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
@@ -17,6 +19,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -33,6 +36,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -257,6 +261,27 @@ public final class TypedAdmin {
     /** State digests of every member with data that can be reached, by node. */
     public Map<String, ReplicaResult<Digest>> digests(ShardId shard) {
         return new EachReplica(calls, shard, patience).ask(LogOps.DIGEST, Role::holdsData);
+    }
+
+    /** Returns the events that may have lost acknowledged data, and that no operator has acknowledged, oldest first. */
+    public List<PossibleLoss> possibleLosses() {
+        return calls.onMetadata(LossOps.LIST, AdminOperation.EMPTY).losses().stream()
+                .sorted(Comparator.comparingLong(PossibleLoss::timeMillis))
+                .toList();
+    }
+
+    /**
+     * Deletes the record of a possible loss, so that it no longer degrades the cluster. It changes no data.
+     *
+     * @throws io.quorate.statemachine.service.AdminException {@code UNKNOWN_LOSS} if {@link #possibleLosses} has none with this id
+     */
+    public PossibleLoss acknowledgeLoss(String id) {
+        PossibleLoss loss = possibleLosses().stream()
+                .filter(stored -> stored.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> LossOps.unknown(id));
+        calls.onMetadata(LossOps.CLEAR, new LossOps.Id(id));
+        return loss;
     }
 
     private ShardInfo create(ShardOps.Create request) {

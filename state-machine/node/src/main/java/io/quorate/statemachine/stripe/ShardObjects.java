@@ -7,6 +7,7 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.stripe.StripeCommand;
+import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.store.ObjectLog;
 import io.quorate.wal.stripe.store.RefusedException;
@@ -16,8 +17,18 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 
 /** The log of a shard that this node leads. */
-public record ShardObjects(HostedShard shard) implements ObjectLog {
+public record ShardObjects(HostedShard shard, DestroyedFiles losses) implements ObjectLog {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** Creates a log that reports destroyed files to no one. */
+    public ShardObjects(HostedShard shard) {
+        this(shard, new DestroyedFiles(loss -> {}));
+    }
+
+    @Override
+    public void destroyed(StripedObject object, long stripe) {
+        losses.report(shard.descriptor(), object, stripe);
+    }
 
     @Override
     public UUID group() {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.stripe;
 
 import com.codahale.metrics.MetricRegistry;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
@@ -23,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -63,6 +65,11 @@ public final class StripeKeeper implements AutoCloseable {
     private final Supplier<Collection<HostedShard>> shards;
     private final Supplier<Collection<HostedShard>> active;
     private final Runnable sweep;
+    private final Consumer<PossibleLoss> losses;
+
+    /** The groups whose rebuild is not to wait for its turn. */
+    private final Set<UUID> urgent = ConcurrentHashMap.newKeySet();
+
     private final LongSupplier clockNanos;
     private final ScheduledExecutorService worker =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("stripes"));
@@ -90,19 +97,21 @@ public final class StripeKeeper implements AutoCloseable {
      * @param shards that are served here
      * @param active includes those of them that have objects
      * @param sweep removes chunks of shards that are no more, if that is for this node to do
+     * @param losses takes the files that damage has destroyed
      */
     public StripeKeeper(
             ChunkNodes nodes,
             Supplier<Collection<HostedShard>> shards,
             Supplier<Collection<HostedShard>> active,
-            Runnable sweep) {
-        this(nodes, shards, active, sweep, System::nanoTime);
+            Runnable sweep,
+            Consumer<PossibleLoss> losses) {
+        this(nodes, shards, active, sweep, losses, System::nanoTime);
     }
 
     /** The same with another clock for what is due, for tests. */
     public StripeKeeper(
             ChunkNodes nodes, Supplier<Collection<HostedShard>> shards, Runnable sweep, LongSupplier clockNanos) {
-        this(nodes, shards, shards, sweep, clockNanos);
+        this(nodes, shards, shards, sweep, loss -> {}, clockNanos);
     }
 
     private StripeKeeper(
@@ -110,7 +119,9 @@ public final class StripeKeeper implements AutoCloseable {
             Supplier<Collection<HostedShard>> shards,
             Supplier<Collection<HostedShard>> active,
             Runnable sweep,
+            Consumer<PossibleLoss> losses,
             LongSupplier clockNanos) {
+        this.losses = losses;
         this.active = active;
         this.clockNanos = clockNanos;
         this.lastSurveyNanos = clockNanos.getAsLong();
@@ -123,6 +134,11 @@ public final class StripeKeeper implements AutoCloseable {
     public void start() {
         PeriodicWork.start(worker, "the look after striped objects", this::keep, LOOK_SECONDS, TimeUnit.SECONDS);
         PeriodicWork.start(scrubber, "the check of striped objects", this::check, LOOK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Has a shard surveyed and rebuilt at the next check, instead of up to a minute later. */
+    public void rebuildSoon(HostedShard shard) {
+        urgent.add(shard.descriptor().groupId());
     }
 
     /** Returns how many parts of its striped objects a shard's leader found missing at its last survey. */
@@ -192,7 +208,8 @@ public final class StripeKeeper implements AutoCloseable {
         return kept.computeIfAbsent(
                 shard.metrics(),
                 opened -> new Kept(
-                        new StripeMetrics(shard), new Turns(new ShardObjects(shard), nodes, SCRUBBED_PER_SECOND)));
+                        new StripeMetrics(shard),
+                        new Turns(new ShardObjects(shard, new DestroyedFiles(losses)), nodes, SCRUBBED_PER_SECOND)));
     }
 
     /** Rebuilds, collects and moves log, where that is due; again and again while there is more log to move than one turn allows. */
@@ -211,7 +228,8 @@ public final class StripeKeeper implements AutoCloseable {
         }
         forEachLed((all ? shards : active).get(), (shard, store) -> {
             boolean hasObjects = !shard.objects().equals(Listing.EMPTY);
-            if (hasObjects && rebuilds.isDue(shard)) {
+            boolean isUrgent = urgent.remove(shard.descriptor().groupId());
+            if (hasObjects && (rebuilds.isDue(shard) || isUrgent)) {
                 tryOn(shard, this::rebuild);
             }
             if (collections.isDue(shard)) { // also where there are none any more

@@ -89,6 +89,11 @@ public interface HostedShard extends ReplicatedLog {
     /** What this replica measures of itself; names are read by {@link io.quorate.statemachine.metrics.MetricName#parse}. */
     MetricRegistry metrics();
 
+    /** Returns the failures that need an operator although this replica serves. API: internal. */
+    default RecentFailures recentFailures() {
+        return new RecentFailures();
+    }
+
     /** Makes a checkpoint and lets the consensus log behind it go; completes with the LSN that is durable then. */
     CompletableFuture<Lsn> checkpoint(Duration timeout);
 }

@@ -71,7 +71,7 @@ final class ObjectInput extends InputStream {
             try {
                 return ahead.take().data();
             } catch (UnreadableException e) {
-                follow(source.moved(log, e));
+                follow(source.moved(log, taken / source.object().form().stripeBytes(), e));
             }
         }
     }

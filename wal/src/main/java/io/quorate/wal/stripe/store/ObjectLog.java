@@ -29,4 +29,7 @@ public interface ObjectLog {
      * @throws IOException if it is not known whether it was committed
      */
     Lsn change(StripeCommand command) throws IOException;
+
+    /** Is told when a read, a rebuild or a scrub finds that damage has destroyed a stripe. It must not throw. The default does nothing. */
+    default void destroyed(StripedObject object, long stripe) {}
 }

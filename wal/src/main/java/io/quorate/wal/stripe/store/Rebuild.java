@@ -299,6 +299,7 @@ public final class Rebuild {
                 whole = ahead.take();
             } catch (UnreadableException e) {
                 bookmarks.put(places, targets);
+                new StripeSource(log.group(), nodes, current(object)).reportIfDestroyed(log, stripe);
                 throw e;
             }
             whole.complete();

@@ -34,6 +34,7 @@ public final class Scrub {
     private final ObjectLog log;
     private final ChunkNodes nodes;
     private final Pace pace;
+    private final boolean repairs;
     private final Consumer<Progress> progress;
     private final List<String> findings = new ArrayList<>();
     /** Seats of the object at hand that have no chunks, or do not answer. */
@@ -65,6 +66,11 @@ public final class Scrub {
     }
 
     Scrub(ObjectLog log, ChunkNodes nodes, Pace pace, Consumer<Progress> progress) {
+        this(log, nodes, pace, progress, true);
+    }
+
+    Scrub(ObjectLog log, ChunkNodes nodes, Pace pace, Consumer<Progress> progress, boolean repairs) {
+        this.repairs = repairs;
         this.log = log;
         this.nodes = nodes;
         this.pace = pace;
@@ -154,16 +160,20 @@ public final class Scrub {
                 + object.seats().get(seats.get(chunk)).place().node() + ": " + why.getMessage()));
         if (contents.size() < redundancy.data()) {
             find(where + "cannot be read: " + contents.size() + " of " + redundancy.data() + " chunks that differ");
+            if (wrong.values().stream().anyMatch(why -> why.problem() == Problem.DAMAGED)) {
+                source.reportIfDestroyed(log, number);
+            }
             return true;
         }
         stripe.complete();
         if (!intact.keySet().stream().allMatch(chunk -> stripe.holds(redundancy.content(chunk), intact.get(chunk)))) {
             // any of them may be the wrong one, and what is made of it would get a good checksum
             find(where + "chunks " + intact.keySet() + " are intact and do not fit one another; nothing is repaired");
+            log.destroyed(object, number);
             return true;
         }
         for (Map.Entry<Integer, ChunkException> damaged : wrong.entrySet()) {
-            if (damaged.getValue().problem() == Problem.DAMAGED) {
+            if (repairs && damaged.getValue().problem() == Problem.DAMAGED) {
                 repair(source, stripe, number, damaged.getKey());
             }
         }

@@ -11,9 +11,11 @@ import io.quorate.wal.stripe.chunk.ChunkRequest;
 import io.quorate.wal.stripe.chunk.ChunkRequest.Operation;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,9 +53,12 @@ final class StripeSource {
      *
      * @param why it cannot be read where it was; thrown if it is there still, or another one is
      */
-    StripedObject moved(ObjectLog log, UnreadableException why) throws IOException {
-        return log.find(object.name())
-                .filter(now -> !now.equals(object))
+    StripedObject moved(ObjectLog log, long stripe, UnreadableException why) throws IOException {
+        Optional<StripedObject> found = log.find(object.name());
+        if (found.equals(Optional.of(object))) {
+            reportIfDestroyed(log, stripe);
+        }
+        return found.filter(now -> !now.equals(object))
                 .filter(now -> now.length() == object.length() && now.crc32c() == object.crc32c())
                 .orElseThrow(() -> why);
     }
@@ -128,6 +133,24 @@ final class StripeSource {
             }
         }
         return intact;
+    }
+
+    /**
+     * Tells the log if damage has destroyed a stripe that could not be read. A node that does not answer may return with its chunk, and a
+     * survey finds the nodes that lack theirs.
+     */
+    void reportIfDestroyed(ObjectLog log, long stripe) throws InterruptedIOException {
+        Map<Integer, ChunkException> wrong = new HashMap<>();
+        Set<Integer> possible = new HashSet<>(readAll(stripe, Set.of(), wrong).keySet());
+        wrong.forEach((chunk, why) -> {
+            if (why.problem() != Problem.DAMAGED && why.problem() != Problem.MISSING) {
+                possible.add(chunk);
+            }
+        });
+        if (wrong.values().stream().anyMatch(why -> why.problem() == Problem.DAMAGED)
+                && !object.form().redundancy().isRecoverable(possible)) {
+            log.destroyed(object, stripe);
+        }
     }
 
     private static Answer next(BlockingQueue<Answer> answers) throws InterruptedIOException {

@@ -46,7 +46,7 @@ final class StripedFile implements BlockFile {
             try {
                 stripe = stripe(at / stripeBytes);
             } catch (UnreadableException e) {
-                source = new StripeSource(log.group(), nodes, source.moved(log, e));
+                source = new StripeSource(log.group(), nodes, source.moved(log, at / stripeBytes, e));
                 stripes.clear();
                 continue;
             }

@@ -145,6 +145,13 @@ public final class StripedStore {
         return scrub.takeReport();
     }
 
+    /** As {@link #scrub}, but repairs nothing. */
+    public Scrub.Report verify(long bytesPerSecond, Consumer<Progress> progress) throws IOException {
+        Scrub scrub = new Scrub(log, nodes, new Pace(bytesPerSecond), progress, false);
+        scrub.run(() -> false);
+        return scrub.takeReport();
+    }
+
     /**
      * Ends what dead writers began, and removes all chunks that no object has.
      *

@@ -101,6 +101,42 @@ class ScrubTest {
         assertThat(store.find("a")).contains(object);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"scrub", "read", "rebuild"})
+    void damageBeyondTheRedundancyIsReportedByWhateverFindsItButNotWhileASilentNodeMayHelp(String finder)
+            throws IOException {
+        StripedObject object = object("a");
+        List<Integer> seats = object.form().seats(object.version(), 0);
+        NodeId silent = nodesOf(object).get(seats.get(3));
+        change(object, 0, false);
+        world.wipe(nodesOf(object).get(seats.get(1)));
+        world.stop(silent);
+        find(finder);
+        assertThat(world.destroyed).isEmpty();
+
+        world.start(silent);
+        change(object, 2, false);
+        find(finder);
+        assertThat(world.destroyed).containsExactly("a");
+    }
+
+    private void find(String finder) throws IOException {
+        switch (finder) {
+            case "scrub" -> store.scrub(0, progress -> {});
+            case "read" -> assertThatThrownBy(() -> read(store, "a")).isInstanceOf(UnreadableException.class);
+            default -> StoreCalls.rebuild(store);
+        }
+    }
+
+    @Test
+    void aVerificationFindsDamageAndWritesNothing() throws IOException {
+        change(object("a"), 0, false);
+
+        assertThat(store.verify(0, progress -> {}).found()).isOne();
+        assertThat(world.asked(Operation.REPAIR)).isZero();
+        assertThat(world.destroyed).isEmpty();
+    }
+
     @Test
     void nothingIsRepairedFromChunksThatContradictOneAnother() throws IOException {
         StripedObject object = object("a");

@@ -9,6 +9,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.stripe.StripeCommand;
+import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.StripedObjects;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.chunk.ChunkException;
@@ -42,6 +43,9 @@ final class StripeWorld {
     private final boolean answersLate;
 
     private final Map<Operation, Integer> asked = new EnumMap<>(Operation.class);
+
+    /** The objects that clients have reported as destroyed. */
+    final Set<String> destroyed = new TreeSet<>();
 
     private UUID group = new UUID(17, 17);
     private boolean logIsAway;
@@ -214,6 +218,11 @@ final class StripeWorld {
             if (cutOff) {
                 throw new IOException("no answer");
             }
+        }
+
+        @Override
+        public void destroyed(StripedObject object, long stripe) {
+            destroyed.add(object.name());
         }
 
         @Override

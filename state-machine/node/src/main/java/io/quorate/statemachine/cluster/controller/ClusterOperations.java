@@ -2,11 +2,13 @@ package io.quorate.statemachine.cluster.controller;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.authority.ClusterFacts;
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.raft.ApplicationCatalog;
@@ -215,13 +217,31 @@ public final class ClusterOperations {
         if (record.state() == ShardRecord.State.CREATING) {
             throw new AdminException("BEHIND", "shard '" + shard + "' is being created; its members are noted then");
         }
-        ShardRecord update = record.withMembers(request.peers());
+        DeclaredVoters declared = request.removal()
+                .map(removal ->
+                        record.declared().lowered(removal, record.descriptor().peers()))
+                .orElse(record.declared());
+        ShardRecord update = record.declaring(request.keepsPlaces() ? declared : DeclaredVoters.NONE)
+                .withMembers(request.peers());
         try {
             changeWith(joining(record, request.peers()), record.key(), Optional.of(before), update.write());
         } catch (AdminException e) {
             throw e.error().equals(NodeRecord.REMOVED_NODE) ? memberOfNoCluster(shard, e) : e;
         }
         return update;
+    }
+
+    /** Declares how many voters a shard should have, before a repair or a replacement takes one out. */
+    public AdminOperation.Empty vacate(ShardOps.Vacate request) {
+        ObjectNode before = document(request.shard());
+        ShardRecord record = ShardRecord.read(before);
+        ShardRecord update = record.declaring(record.declared().vacating(request.voters(), request.vacancy()));
+        if (record.state() == ShardRecord.State.ACTIVE
+                && record.descriptor().generation().equals(request.generation())
+                && !update.equals(record)) {
+            metadata.replace(record.key(), Optional.of(before), Optional.of(update.write()));
+        }
+        return AdminOperation.EMPTY;
     }
 
     /** Writes its record again as it is, so that the topology's version grows with what only the shard's own log holds. */

@@ -2,14 +2,17 @@ package io.quorate.statemachine.cluster.controller;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.metadata.RosterJson;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ReplicaRoster;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,9 +61,34 @@ public final class RosterOperations {
                     record.key(),
                     document,
                     Optional.of(record.withMembers(after.peers()).write())));
+            for (PossibleLoss loss :
+                    losses(record.descriptor(), before, after, request.mayLoseWrites(), System.currentTimeMillis())) {
+                String lossKey = LossOps.PREFIX + loss.id();
+                changes.add(
+                        new MetadataShard.Change(lossKey, metadata.get(lossKey), Optional.of(AdminJson.write(loss))));
+            }
             metadata.replaceAll(changes);
         }
         return AdminJson.read(written, MemberOps.Roster.class);
+    }
+
+    /** Returns what a change may lose. A caller that does not say is believed, unless the node of a replica that leaves has a new disk. */
+    static List<PossibleLoss> losses(
+            ShardDescriptor shard,
+            ReplicaRoster before,
+            ReplicaRoster after,
+            Optional<Boolean> mayLoseWrites,
+            long nowMillis) {
+        List<PossibleLoss> losses = new ArrayList<>();
+        before.joined().forEach((peer, joined) -> {
+            boolean wiped = after.on(peer.id().node())
+                    .filter(next -> !next.id().equals(peer.id()))
+                    .isPresent();
+            if (!joined.equals(after.joined().get(peer)) && mayLoseWrites.orElse(wiped)) {
+                losses.add(LossOps.ofReplica(shard, peer.id(), joined, nowMillis));
+            }
+        });
+        return losses;
     }
 
     private static ReplicaRoster changed(String shard, ReplicaRoster roster, MemberOps.Edit edit) {

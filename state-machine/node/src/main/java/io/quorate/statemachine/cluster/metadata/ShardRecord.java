@@ -21,9 +21,15 @@ import java.util.stream.Collectors;
  * @param done nodes that have done the step at hand: opened it, or removed it
  * @param split whether others took its keys over by a route, so that it must never take writes again, nor another shard its name
  * @param firstState fingerprint of the state that it is founded on, {@link #AWAITED} while its members make that; empty if it begins with nothing
+ * @param declared how many voters it should have while a repair or a replacement has taken one out
  */
 public record ShardRecord(
-        ShardDescriptor descriptor, State state, Set<NodeId> done, boolean split, Optional<String> firstState)
+        ShardDescriptor descriptor,
+        State state,
+        Set<NodeId> done,
+        boolean split,
+        Optional<String> firstState,
+        DeclaredVoters declared)
         implements ShardInfo {
     public static final String AWAITED = "awaited";
 
@@ -32,6 +38,11 @@ public record ShardRecord(
 
     public ShardRecord {
         done = Set.copyOf(done);
+    }
+
+    public ShardRecord(
+            ShardDescriptor descriptor, State state, Set<NodeId> done, boolean split, Optional<String> firstState) {
+        this(descriptor, state, done, split, firstState, DeclaredVoters.NONE);
     }
 
     public ShardRecord(ShardDescriptor descriptor, State state, Set<NodeId> done) {
@@ -49,17 +60,21 @@ public record ShardRecord(
     }
 
     public ShardRecord with(State newState, Set<NodeId> newDone) {
-        return new ShardRecord(descriptor, newState, newDone, split, firstState);
+        return new ShardRecord(descriptor, newState, newDone, split, firstState, declared);
+    }
+
+    public ShardRecord declaring(DeclaredVoters voters) {
+        return new ShardRecord(descriptor, state, done, split, firstState, voters);
     }
 
     /** The same, whose keys others have. */
     public ShardRecord asSplit() {
-        return new ShardRecord(descriptor, state, done, true, firstState);
+        return new ShardRecord(descriptor, state, done, true, firstState, declared);
     }
 
     /** The same, to be founded on a state. */
     public ShardRecord on(String fingerprint) {
-        return new ShardRecord(descriptor, state, done, split, Optional.of(fingerprint));
+        return new ShardRecord(descriptor, state, done, split, Optional.of(fingerprint), declared);
     }
 
     /** Whether it is not to be founded yet. */
@@ -82,7 +97,13 @@ public record ShardRecord(
             Set<NodeId> known = nodes();
             now.keySet().stream().filter(node -> !known.contains(node)).forEach(newDone::add);
         }
-        return new ShardRecord(descriptor.withPeers(List.copyOf(now.values())), state, newDone, split, firstState);
+        return new ShardRecord(
+                descriptor.withPeers(List.copyOf(now.values())),
+                state,
+                newDone,
+                split,
+                firstState,
+                declared.given(members));
     }
 
     private Set<NodeId> nodes() {
@@ -110,6 +131,9 @@ public record ShardRecord(
             node.put("split", true);
         }
         firstState.ifPresent(fingerprint -> node.put(FIRST_STATE, fingerprint));
+        if (declared.count() > 0) {
+            node.set("declaredVoters", declared.write());
+        }
         node.set("descriptor", DescriptorJson.write(descriptor));
         return node;
     }
@@ -123,7 +147,8 @@ public record ShardRecord(
                     State.valueOf(DescriptorJson.text(node, "state")),
                     done,
                     node.path("split").asBoolean(),
-                    Optional.ofNullable(node.path(FIRST_STATE).textValue()));
+                    Optional.ofNullable(node.path(FIRST_STATE).textValue()),
+                    DeclaredVoters.read(node.path("declaredVoters")));
         });
     }
 

@@ -55,12 +55,18 @@ public final class MemberOps {
 
     public record Leader(PeerId leader) {}
 
+    /** @param mayLoseWrites whether a replica that leaves may take the only copy of writes with it; absent from callers of release 0.3 */
     public record Change(
             ShardId shard,
             long generation,
             @JsonUnwrapped Edit edit,
             Optional<Expected> expected,
-            @IfSet boolean dryRun) {}
+            @IfSet boolean dryRun,
+            Optional<Boolean> mayLoseWrites) {
+        public Change(ShardId shard, long generation, Edit edit, Optional<Expected> expected, boolean dryRun) {
+            this(shard, generation, edit, expected, dryRun, Optional.empty());
+        }
+    }
 
     /** Adds a peer, removes a node's replica if the roster still has that version, or does neither. */
     public record Edit(Optional<Peer> add, Optional<NodeId> replaces, Optional<NodeId> remove, Optional<Long> version) {

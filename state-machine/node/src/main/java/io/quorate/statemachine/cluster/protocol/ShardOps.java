@@ -4,6 +4,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
@@ -37,6 +38,7 @@ public final class ShardOps {
     public static final AdminOperation<Name, ShardRecord> TOUCH = change("shards.touch", Name.class, ShardRecord.class);
     public static final AdminOperation<Members, ShardRecord> NOTE_MEMBERS =
             change("shards.members", Members.class, ShardRecord.class);
+    public static final AdminOperation<Vacate, Empty> VACATE = change("shards.vacate", Vacate.class, Empty.class);
     public static final AdminOperation<Choose, Empty> CHOOSE = change("shards.choose", Choose.class, Empty.class);
     public static final AdminOperation<Empty, Routes> ROUTES =
             read("routes.list", Empty.class, Routes.class, Access.STATUS);
@@ -120,7 +122,20 @@ public final class ShardOps {
 
     public record Name(String shard, Optional<UUID> group) {}
 
-    public record Members(String shard, Generation generation, List<Peer> peers) {}
+    /** @param keepsPlaces false from a caller of release 0.3 or earlier, after whose change the shard should have exactly these members */
+    public record Members(
+            String shard,
+            Generation generation,
+            List<Peer> peers,
+            @IfSet boolean keepsPlaces,
+            Optional<DeclaredVoters.Removal> removal) {
+        public Members(String shard, Generation generation, List<Peer> peers) {
+            this(shard, generation, peers, false, Optional.empty());
+        }
+    }
+
+    /** @param voters how many the shard has before the voter leaves */
+    public record Vacate(String shard, Generation generation, int voters, DeclaredVoters.Vacancy vacancy) {}
 
     public record Choose(@JsonUnwrapped ShardDescriptor descriptor, String firstState) {}
 

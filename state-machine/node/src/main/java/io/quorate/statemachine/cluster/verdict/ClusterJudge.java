@@ -320,14 +320,33 @@ final class ClusterJudge {
                 .or(() -> listed.map(its -> its.descriptor().peers()))
                 .orElse(List.of());
         List<ShardCondition.Member> members = new ArrayList<>();
-        for (Peer peer : peers) {
+        Optional<ShardRecord> active = listed.filter(its -> its.state() == ShardRecord.State.ACTIVE
+                && its.descriptor().generation().equals(newest));
+        for (Peer peer :
+                active.map(its -> declaredMembers(its.descriptor(), peers)).orElse(peers)) {
             members.add(new ShardCondition.Member(
                     peer,
                     serving.containsKey(peer.id().node().value()),
                     current.stream().filter(its -> its.self().equals(peer.id())).findFirst(),
                     suspicionOf(peer.id(), shard).or(() -> suspicionOf(peer.id(), ""))));
         }
-        return new ShardCondition(shard, listed, current, members);
+        int declared = active.map(
+                        its -> MissingVoters.declared(its, census.registered().orElse(List.of())))
+                .orElse(0);
+        return new ShardCondition(shard, listed, current, members, declared);
+    }
+
+    /** The metadata decides the replicas of a gossip shard, and after an interrupted change the replicas may not have heard of them. */
+    private static List<Peer> declaredMembers(ShardDescriptor listed, List<Peer> reported) {
+        if (!listed.consensus().isMultiMaster()) {
+            return reported;
+        }
+        return listed.peers().stream()
+                .map(peer -> reported.stream()
+                        .filter(known -> known.id().equals(peer.id()))
+                        .findFirst()
+                        .orElse(peer))
+                .toList();
     }
 
     private void judgeShard(ShardCondition shard) {
@@ -344,6 +363,7 @@ final class ClusterJudge {
         } else if (!shard.isWhole() && shard.isAtLimit()) {
             add(Code.SHARD_AT_RISK, "", name, name + " stops if it loses another voter");
         }
+        MissingVoters.findingOf(shard).ifPresent(findings::add);
         // A silent node and a missing leader are reported once, and not again for each replica.
         shard.members().stream()
                 .filter(member -> member.nodeAnswers() && !(member.works() && stopped.equals(ShardCondition.NO_LEADER)))
@@ -368,6 +388,14 @@ final class ClusterJudge {
                             && LegacyMessages.kindOf(kept.reason()).isDifference());
             addOfReplica(
                     differed ? Code.REPLICA_DIVERGED : Code.REPLICA_MISSING, node, shard, "the node does not have it");
+        } else if (member.isLeaving()) {
+            findings.add(new ClusterFinding(
+                    Code.REPLICA_PROBLEM,
+                    node,
+                    shard,
+                    shard + " on " + node + ": "
+                            + ShardCondition.complaint(member.replica().get()).orElseThrow(),
+                    List.of(NextAction.WAIT, NextAction.run("repair", shard, "--node", node))));
         } else if (member.isWell()) {
             suspicionOf(member.peer().id(), shard)
                     .ifPresent(seen -> addOfReplica(Code.REPLICA_SUSPECT, node, shard, seen.reason()));

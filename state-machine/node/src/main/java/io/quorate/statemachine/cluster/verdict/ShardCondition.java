@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaFitness;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.topology.Peer;
+import io.quorate.wal.log.ReplicaProblem;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -14,9 +15,14 @@ import java.util.stream.Stream;
  * How a shard is, by what its replicas say of themselves.
  *
  * @param replicas those of its newest generation
+ * @param declaredVoters how many voters it should have; 0 if it should have those that it has
  */
 public record ShardCondition(
-        String name, Optional<ShardRecord> listed, List<ReplicaStatus> replicas, List<Member> members) {
+        String name,
+        Optional<ShardRecord> listed,
+        List<ReplicaStatus> replicas,
+        List<Member> members,
+        int declaredVoters) {
     public static final String NO_LEADER = "no leader that answers";
     public static final String NO_MAJORITY = "fewer voters than a majority are well";
     public static final String ILL_LEADER = "a leader with a problem";
@@ -28,6 +34,13 @@ public record ShardCondition(
             Peer peer, boolean nodeAnswers, Optional<ReplicaStatus> replica, Optional<Observation> suspicion) {
         public String node() {
             return peer.id().node().value();
+        }
+
+        /** Returns whether it is a gossip replica that has handed its writes over, and waits for its removal. */
+        public boolean isLeaving() {
+            return replica.flatMap(ReplicaStatus::classifiedProblem)
+                    .filter(problem -> problem.kind() == ReplicaProblem.Kind.LEAVING)
+                    .isPresent();
         }
 
         /** Returns whether it takes part in commits. */
@@ -47,6 +60,9 @@ public record ShardCondition(
         }
         if (!ReplicaFitness.of(replica).connected()) {
             return Optional.of("no leader is known");
+        }
+        if (replica.isMultiMaster() && replica.peers().isEmpty()) {
+            return Optional.of("it is joining, and has not caught up yet");
         }
         return isBehind(replica)
                 ? Optional.of(replica.committedIndex() - replica.appliedIndex() + " entries behind")
@@ -89,9 +105,14 @@ public record ShardCondition(
                 : Optional.empty();
     }
 
-    /** Returns whether it serves, and all of its members are well, know the leader and are caught up. */
+    /** Returns how many voters it has too few. Only a leader can tell. */
+    public int missingVoters() {
+        return leader().isEmpty() ? 0 : (int) Math.max(0, declaredVoters - voters().count());
+    }
+
+    /** Returns whether it serves with all its voters, and all of its members are well, know the leader and are caught up. */
     public boolean isWhole() {
-        return stoppedBy().isEmpty() && members.stream().allMatch(Member::isWell);
+        return stoppedBy().isEmpty() && missingVoters() == 0 && members.stream().allMatch(Member::isWell);
     }
 
     /** Returns whether it has no voter to spare. One that is far behind is of no help to a majority. */

@@ -46,6 +46,11 @@ final class MetadataNotes<T extends Record> {
         return metadata().get(prefix + name).map(this::decode);
     }
 
+    /** Reads all notes linearizably. */
+    List<T> current() {
+        return metadata().list(prefix).values().stream().map(this::decode).toList();
+    }
+
     /** Writes or deletes a note, and returns whether that changed anything. */
     synchronized boolean set(String name, Optional<T> wanted) {
         MetadataShard metadata = metadata();

@@ -1,11 +1,10 @@
 package io.quorate.statemachine.node.ops;
 
-import java.util.List;
-import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -13,6 +12,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.membership.MembershipService;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -62,6 +62,9 @@ public interface ModuleContext {
 
     /** Adds the node's version and load to its brief status. */
     void addUsageToStatus(Supplier<NodeUsage> usage);
+
+    /** Returns what takes the possible losses that a module causes. */
+    LossRecorder losses();
 
     /** Adds findings to the node's status. The source is asked for every full status, so it must be quick. */
     void addFindingsToStatus(Supplier<List<ClusterFinding>> source);

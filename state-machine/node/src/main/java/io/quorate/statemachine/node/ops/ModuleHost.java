@@ -1,9 +1,9 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
@@ -24,11 +24,13 @@ public final class ModuleHost {
     private final LocalNode node;
     private final NodeOperations operations;
     private final ModuleContext.Settings settings;
+    private final LossRecorder losses;
     private final List<Attached> modules = new ArrayList<>();
     private Optional<ShardHost> serving = Optional.empty();
     private boolean stopped;
 
-    public ModuleHost(LocalNode node, NodeOperations operations, ModuleContext.Settings settings) {
+    public ModuleHost(LocalNode node, NodeOperations operations, ModuleContext.Settings settings, LossRecorder losses) {
+        this.losses = losses;
         this.node = node;
         this.operations = operations;
         this.settings = settings;
@@ -135,6 +137,11 @@ public final class ModuleHost {
         @Override
         public Settings settings() {
             return settings;
+        }
+
+        @Override
+        public LossRecorder losses() {
+            return losses;
         }
 
         @Override

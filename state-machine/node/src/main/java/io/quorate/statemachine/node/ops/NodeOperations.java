@@ -153,6 +153,7 @@ public final class NodeOperations implements AdminHandler {
         serve(ShardOps.REMOVE, request -> cluster().removeShard(request.shard(), request.group()));
         serve(ShardOps.TOUCH, request -> cluster().touchShard(request.shard()));
         serve(ShardOps.NOTE_MEMBERS, request -> cluster().noteMembers(request));
+        serve(ShardOps.VACATE, request -> cluster().vacate(request));
         serve(
                 ShardOps.CHOOSE,
                 choice -> PreloadOperations.choose(metadata(), choice.descriptor(), choice.firstState()));

@@ -10,7 +10,6 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminException;
@@ -85,6 +84,11 @@ public final class ProtectionLapses {
                 HandOverOps.SWAP,
                 swap -> new HandOverOps.Stored(plans.swap(swap.shard().value(), swap.expected(), swap.next())));
         operations.status().lapses = this::find;
+        operations.status().report(() -> node.host().map(ShardHost::all).orElse(List.of()).stream()
+                .flatMap(shard -> FailureFindings.of(
+                        node.identity().node(), shard.descriptor().shard(), shard.recentFailures(), System.nanoTime())
+                        .stream())
+                .toList());
     }
 
     private Noted note(EndedArchive note) {
@@ -155,6 +159,15 @@ public final class ProtectionLapses {
             }
             return lapses;
         }
+        // A restore also sends entries to a standby, but no news of a primary.
+        if (standing.standby() && shard.shipping().primary().isPresent()) {
+            ReceiverHealth.problemOfStandby(shard.shipping().silence())
+                    .ifPresent(why -> lapses.add(new Lapse(
+                            id,
+                            "standby",
+                            why,
+                            List.of(WAIT, NextAction.INSPECT, NextAction.giveUp("standby", "promote", id.value())))));
+        }
         shard.shipping()
                 .endedArchive()
                 .ifPresent(target -> lapses.add(new Lapse(
@@ -216,10 +229,7 @@ public final class ProtectionLapses {
             case PAUSED -> Optional.of("its slot is paused (run 'quorate slots resume')");
             case INVALIDATED -> Optional.of("its slot is invalidated (run 'quorate slots drop', and set it up again)");
             case ACTIVE ->
-                shard.shipping()
-                        .progress(slot.name())
-                        .filter(progress -> progress.failures() > 0)
-                        .flatMap(ShipProgress::problem);
+                ReceiverHealth.problemOf(slot.target(), shard.shipping().progress(slot.name()));
         };
     }
 }

@@ -57,6 +57,10 @@ final class ReplicaOperations {
         Optional<String> unconfirmed = group.isPresent()
                 ? retire(group.get(), request.roster().or(group.get()::roster))
                 : Optional.of("the replica was closed when it was removed");
+        if (unconfirmed.isEmpty()
+                && host.apply(request.peer()).find(shard.shard()).orElse(null) instanceof MultiMasterReplica replica) {
+            host.apply(request.peer()).handedOver(replica);
+        }
         if (unconfirmed.isPresent()) {
             try {
                 host.apply(request.peer()).setAside(shard, unconfirmed.get());

@@ -54,7 +54,7 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
             boolean old = known.isEmpty() || System.nanoTime() - askedNanos >= VALID_NANOS;
             if (old && asking.isDone()) {
                 askedNanos = System.nanoTime();
-                asking = CompletableFuture.runAsync(this::ask);
+                asking = CompletableFuture.runAsync(this::refresh);
             }
             now = asking;
         }
@@ -64,15 +64,18 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
         return hosts(known, addresses);
     }
 
-    private void ask() {
+    /** Reads the nodes now, and returns whether that succeeded. Blocking. */
+    public boolean refresh() {
         try (ClusterCalls calls =
                 new ClusterCalls(List.of(self), tls, PATIENCE, PATIENCE, line -> log.debug("{}", line))) {
             known = calls.nodes(calls.deadline());
+            return true;
         } catch (AdminException e) {
             log.info(
                     "cannot see which nodes there are for chunks, knows {}: {}",
                     hosts(known, addresses).keySet(),
                     e.getMessage());
+            return false;
         }
     }
 

@@ -1,8 +1,11 @@
 package io.quorate.statemachine.node.watch;
 
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
+import io.quorate.statemachine.node.ops.LossRecorder;
 import io.quorate.statemachine.node.ops.VersionOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.NodeExecutors;
@@ -54,7 +57,7 @@ public final class StandbyTakeover implements AutoCloseable {
     }
 
     /** Checks the host's shards until either is closed. The listener hears of each promotion on a worker. */
-    public void start(ShardHost host, Consumer<HostedShard> listener) {
+    public void start(ShardHost host, LossRecorder losses, Consumer<HostedShard> listener) {
         NodeExecutors threads = host.executors();
         promoted = shard -> threads.workers().execute(() -> listener.accept(shard));
         String name = "the look after silent primaries";
@@ -62,11 +65,11 @@ public final class StandbyTakeover implements AutoCloseable {
                 threads.scheduler(),
                 threads.workers(),
                 name,
-                () -> look(host.served().active()),
+                () -> look(host.served().active(), losses),
                 LOOK_MILLIS);
     }
 
-    private void look(Collection<HostedShard> shards) {
+    private void look(Collection<HostedShard> shards, LossRecorder losses) {
         beginLook();
         for (HostedShard shard : shards) {
             if (closed || shard.ordering() == Ordering.PER_ORIGIN) {
@@ -75,7 +78,7 @@ public final class StandbyTakeover implements AutoCloseable {
             Optional<Duration> silence = shard.shipping().silence();
             if (isDue(shard.shipping().standing(), silence)
                     && tried.add(shard.descriptor().groupId())) {
-                promote(shard, silence.orElseThrow());
+                promote(shard, silence.orElseThrow(), losses);
             }
         }
     }
@@ -100,15 +103,33 @@ public final class StandbyTakeover implements AutoCloseable {
                 && silence.filter(lasted -> lasted.compareTo(after) >= 0).isPresent();
     }
 
-    private void promote(HostedShard shard, Duration silence) {
+    private void promote(HostedShard shard, Duration silence, LossRecorder losses) {
         Optional<PrimaryNews> primary = shard.shipping().primary();
+        Runnable again = () -> CompletableFuture.delayedExecutor(AGAIN_SECONDS, TimeUnit.SECONDS)
+                .execute(() -> tried.remove(shard.descriptor().groupId()));
+        PossibleLoss loss = LossOps.ofPromotion(
+                shard, primary.map(news -> news.lsn().value()).orElse(0L), System.currentTimeMillis());
+        try {
+            losses.record(loss);
+        } catch (AdminException e) {
+            log.warn(
+                    "[{}] this standby cannot promote itself yet: {}",
+                    shard.descriptor().shard(),
+                    e.getMessage());
+            again.run();
+            return;
+        }
         shard.shipping().promote(false, TIMEOUT).whenComplete((outcome, bug) -> {
             if (outcome instanceof AppendOutcome.Committed) {
                 promoted.accept(shard);
             }
+            if (outcome instanceof AppendOutcome.Rejected
+                    && shard.status().leads()
+                    && shard.shipping().standing().standby()) {
+                losses.withdraw(loss.id());
+            }
             tell(shard.descriptor().shard(), silence, primary, outcome, bug);
-            CompletableFuture.delayedExecutor(AGAIN_SECONDS, TimeUnit.SECONDS)
-                    .execute(() -> tried.remove(shard.descriptor().groupId()));
+            again.run();
         });
     }
 

@@ -5,6 +5,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
+import io.quorate.statemachine.host.RecentFailures;
 import io.quorate.statemachine.host.ShardShipping.Receiver;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.metrics.BucketTimer;
@@ -38,6 +39,7 @@ public final class ShardMetrics {
     private final Timer checkpoint;
     private final Timer standby;
     private final Counter promotions;
+    private final RecentFailures failures = new RecentFailures();
     private final Map<RejectReason, Counter> rejects = new EnumMap<>(RejectReason.class);
     /** By {@link System#nanoTime}: of the last checkpoint, or of opening. */
     private volatile long checkpointNanos = System.nanoTime();
@@ -142,6 +144,11 @@ public final class ShardMetrics {
     public void checkpointed(long nanos) {
         checkpoint.update(nanos, TimeUnit.NANOSECONDS);
         checkpointNanos = System.nanoTime();
+        failures.checkpointMade();
+    }
+
+    public RecentFailures failures() {
+        return failures;
     }
 
     /** A standby has what it was sent, on the disks of a majority, so long after it was sent. */
@@ -156,5 +163,8 @@ public final class ShardMetrics {
 
     public void rejected(RejectReason reason) {
         rejects.get(reason).inc();
+        if (reason == RejectReason.TOO_MANY_IDEMPOTENCY_KEYS) {
+            failures.keyRejected(System.nanoTime());
+        }
     }
 }

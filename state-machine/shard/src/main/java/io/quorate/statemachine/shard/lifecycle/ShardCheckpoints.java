@@ -58,8 +58,18 @@ final class ShardCheckpoints {
             shard.metrics().checkpointed(System.nanoTime() - began);
             return position;
         } catch (IOException e) {
-            throw new UncheckedIOException(
-                    "checkpoint of shard " + shard.descriptor().shard() + " failed", e);
+            throw failed(new UncheckedIOException(
+                    "checkpoint of shard " + shard.descriptor().shard() + " failed", e));
+        } catch (RuntimeException e) {
+            throw failed(e);
         }
+    }
+
+    /** A full disk is reported by itself, and only while it lasts. */
+    private RuntimeException failed(RuntimeException failure) {
+        if (!shard.node().disk().isFull()) {
+            shard.metrics().failures().checkpointFailed(failure);
+        }
+        return failure;
     }
 }

@@ -46,6 +46,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -72,6 +73,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final SoleProcess alone;
     private final NodeAuthority authority;
     private final DamagedReplicas damaged;
+    private volatile Consumer<MultiMasterReplica> handOverListener = replica -> {};
     private final ReplicaComparisons comparisons;
     private final Map<ShardId, List<ReplicaFeed.Sink>> listeners = new ConcurrentHashMap<>();
     private volatile Optional<PortEngine> port = Optional.empty();
@@ -151,6 +153,15 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     public List<ReplicaFeed.Sink> listenersOf(ShardId shard) {
         served().wake(shard);
         return listeners.computeIfAbsent(shard, absent -> new CopyOnWriteArrayList<>());
+    }
+
+    /** Sets what is told when a removed gossip replica has passed all its writes on. It must not block. */
+    public void onHandedOver(Consumer<MultiMasterReplica> listener) {
+        handOverListener = listener;
+    }
+
+    public void handedOver(MultiMasterReplica replica) {
+        handOverListener.accept(replica);
     }
 
     public DamagedReplicas damaged() {

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.host.RecentFailures;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
@@ -312,6 +313,11 @@ final class ShardReplica implements HostedShard, GroupEvents {
     /** Nothing is in consensus that will still be answered. */
     boolean hasAnswered() {
         return isIdle() || health.problem().isPresent() || context.isClosed();
+    }
+
+    @Override
+    public RecentFailures recentFailures() {
+        return metrics.failures();
     }
 
     @Override

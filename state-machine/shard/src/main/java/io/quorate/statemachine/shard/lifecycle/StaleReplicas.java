@@ -97,6 +97,7 @@ final class StaleReplicas {
         }
         return replica.group()
                 .retire(members, HAND_OVER_TIMEOUT)
+                .thenRun(() -> host.handedOver(replica))
                 .thenApply(done -> true)
                 .exceptionallyCompose(failure -> Completions.cause(failure) instanceof MembershipException refusal
                                 && refusal.fate() == MembershipException.Fate.REFUSED

@@ -5,6 +5,7 @@ import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.host.RecentFailures;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
@@ -257,17 +258,29 @@ public final class MultiMasterReplica implements HostedShard {
         try {
             group.checkpoint();
         } catch (IOException e) {
-            throw new UncheckedIOException("checkpoint of shard " + descriptor.shard() + " failed", e);
+            throw failed(new UncheckedIOException("checkpoint of shard " + descriptor.shard() + " failed", e));
+        } catch (RuntimeException e) {
+            throw failed(e);
         }
         metrics.checkpointed(System.nanoTime() - began);
         return covered;
+    }
+
+    /** A full disk is reported by itself, and only while it lasts. */
+    private RuntimeException failed(RuntimeException failure) {
+        if (!node.disk().isFull()) {
+            metrics.failures().checkpointFailed(failure);
+        }
+        return failure;
     }
 
     @Override
     public LogStatus status() {
         MultiMasterGroup.Progress now = group.progress();
         Optional<ReplicaProblem> problem = now.problem()
-                .map(ReplicaProblem::failed)
+                .map(text -> group.awaitsRemoval()
+                        ? new ReplicaProblem(ReplicaProblem.Kind.LEAVING, text)
+                        : ReplicaProblem.failed(text))
                 .or(health()::failure)
                 .or(() -> store.diskFull().map(ReplicaProblem::diskFull))
                 .or(health()::noticed);
@@ -328,6 +341,11 @@ public final class MultiMasterReplica implements HostedShard {
     @Override
     public boolean isIdle() {
         return group.isIdle();
+    }
+
+    @Override
+    public RecentFailures recentFailures() {
+        return metrics.failures();
     }
 
     @Override

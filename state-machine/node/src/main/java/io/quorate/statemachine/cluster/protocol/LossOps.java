@@ -1,0 +1,109 @@
+package io.quorate.statemachine.cluster.protocol;
+
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.merge.AbsentReplicas;
+import io.quorate.wal.stripe.StripedObject;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The operations on possible losses, which the metadata keeps under {@code loss/ID}, and the events that cause them. */
+public final class LossOps {
+    public static final String PREFIX = "loss/";
+
+    public static final AdminOperation<AdminOperation.Empty, Losses> LIST =
+            AdminOperation.read("losses.list", AdminOperation.Empty.class, Losses.class, AdminOperation.Access.STATUS);
+
+    /** Stores a loss, unless one with its id is stored. */
+    public static final AdminOperation<PossibleLoss, AdminOperation.Empty> RECORD =
+            AdminOperation.change("losses.record", PossibleLoss.class, AdminOperation.Empty.class);
+
+    /** Deletes a loss, because an operator has acknowledged it or it turned out to be none. An unknown id is no error. */
+    public static final AdminOperation<Id, AdminOperation.Empty> CLEAR =
+            AdminOperation.change("losses.clear", Id.class, AdminOperation.Empty.class);
+
+    /** The losses that no operator has acknowledged. */
+    public record Losses(List<PossibleLoss> losses) {}
+
+    /** Names a loss. */
+    public record Id(String id) {}
+
+    private LossOps() {}
+
+    /** Returns the error for an id that the metadata does not have. */
+    public static AdminException unknown(String id) {
+        return new AdminException(
+                "UNKNOWN_LOSS", "there is no possible loss '" + id + "'; 'quorate losses list' prints the ids");
+    }
+
+    /**
+     * Describes a gossip replica that leaves its shard without having handed its writes over.
+     *
+     * @param joined the version of the roster that added it
+     */
+    public static PossibleLoss ofReplica(ShardDescriptor shard, PeerId peer, long joined, long nowMillis) {
+        return new PossibleLoss(
+                idOfReplica(shard, peer, joined),
+                shard.shard(),
+                Optional.of(peer.node()),
+                Optional.empty(),
+                "the replica on " + peer.node()
+                        + " was refilled, replaced or removed while its data was gone or out of reach; "
+                        + AbsentReplicas.OUTSTANDING_WRITES,
+                nowMillis);
+    }
+
+    public static String idOfReplica(ShardDescriptor shard, PeerId peer, long joined) {
+        return id(shard, "replica " + shard.groupId() + " " + peer + " " + joined);
+    }
+
+    /**
+     * Describes a standby that is about to promote itself.
+     *
+     * @param primaryLsn the last entry that its primary is known to have
+     */
+    public static PossibleLoss ofPromotion(HostedShard standby, long primaryLsn, long nowMillis) {
+        ShardDescriptor shard = standby.descriptor();
+        int timeline = standby.shipping().standing().history().life();
+        Lsn applied = standby.status().applied();
+        long knownMissing = primaryLsn - applied.value();
+        return new PossibleLoss(
+                id(shard, "promotion " + shard.groupId() + " " + timeline),
+                shard.shard(),
+                Optional.empty(),
+                Optional.empty(),
+                "this standby promoted itself with the entries up to " + applied
+                        + ", and lacks any that its primary had not shipped"
+                        + (knownMissing > 0 ? " (at least " + knownMissing + ")" : "")
+                        + "; if the primary returns, 'quorate standby rejoin' saves them there",
+                nowMillis);
+    }
+
+    /** Describes a striped file with a stripe that its intact chunks do not determine. */
+    public static PossibleLoss ofFile(ShardDescriptor shard, StripedObject file, long stripe, long nowMillis) {
+        return new PossibleLoss(
+                idOfFile(shard, file.name(), file.version()),
+                shard.shard(),
+                Optional.empty(),
+                Optional.of(file.name()),
+                "striped file '" + file.name() + "' has damage in stripe " + stripe + " beyond what "
+                        + file.form().redundancy() + " can repair",
+                nowMillis);
+    }
+
+    public static String idOfFile(ShardDescriptor shard, String name, Lsn version) {
+        return id(shard, "file " + shard.chunkGroupId() + " " + name + " " + version);
+    }
+
+    private static String id(ShardDescriptor shard, String event) {
+        String hash =
+                UUID.nameUUIDFromBytes(event.getBytes(StandardCharsets.UTF_8)).toString();
+        return shard.shard() + "-" + hash.substring(hash.length() - 12);
+    }
+}

@@ -1,0 +1,52 @@
+package io.quorate.statemachine.cluster.verdict;
+
+import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
+import static io.quorate.statemachine.cluster.status.NextAction.run;
+
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.topology.Peer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares the voters that a shard should have with those that its leader has. */
+final class MissingVoters {
+    private MissingVoters() {}
+
+    /**
+     * Returns how many voters a shard should have, or 0 if it should have those that it has. Release 0.3 declares none, but lists the earlier
+     * incarnation of a wiped node until the refill has finished.
+     */
+    static int declared(ShardRecord shard, Collection<NodeRecord> nodes) {
+        List<Peer> listed = shard.descriptor().peers();
+        boolean awaitsRefill = listed.stream()
+                .filter(peer -> peer.role().votes())
+                .map(Peer::id)
+                .anyMatch(voter -> nodes.stream()
+                        .anyMatch(node ->
+                                node.node().equals(voter.node()) && !node.peer().equals(voter)));
+        return Math.max(shard.declared().count(), awaitsRefill ? DeclaredVoters.among(listed) : 0);
+    }
+
+    static Optional<ClusterFinding> findingOf(ShardCondition shard) {
+        int missing = shard.missingVoters();
+        if (missing == 0) {
+            return Optional.empty();
+        }
+        String name = shard.name();
+        String shrink = shard.listed().stream()
+                .flatMap(record -> record.declared().vacancies().stream())
+                .findFirst()
+                .map(vacancy -> " (to keep it smaller, run 'quorate peers remove " + name + " " + vacancy.left() + "')")
+                .orElse("");
+        return Optional.of(new ClusterFinding(
+                ClusterFinding.Code.VOTERS_MISSING,
+                "",
+                name,
+                name + " has " + (shard.declaredVoters() - missing) + " of its " + shard.declaredVoters()
+                        + " voters, because a repair or a replacement has not finished" + shrink,
+                List.of(WAIT, run("repair"), run("peers", "add", name, "{address}"))));
+    }
+}

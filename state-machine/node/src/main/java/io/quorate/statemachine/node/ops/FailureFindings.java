@@ -1,0 +1,39 @@
+package io.quorate.statemachine.node.ops;
+
+import static io.quorate.statemachine.cluster.status.NextAction.INSPECT;
+import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
+import static io.quorate.statemachine.cluster.status.NextAction.run;
+
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import io.quorate.statemachine.host.RecentFailures;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Turns the {@link RecentFailures} of a replica into findings. */
+final class FailureFindings {
+    private FailureFindings() {}
+
+    static List<ClusterFinding> of(NodeId node, ShardId shard, RecentFailures failures, long nowNanos) {
+        List<ClusterFinding> findings = new ArrayList<>();
+        failures.checkpointProblem()
+                .ifPresent(why -> findings.add(new ClusterFinding(
+                        Code.CHECKPOINT_FAILING,
+                        node.value(),
+                        shard.value(),
+                        shard + " on " + node + ": " + why,
+                        List.of(run("snapshot", "take", shard.value()), INSPECT))));
+        if (failures.rejectsKeys(nowNanos)) {
+            findings.add(new ClusterFinding(
+                    Code.IDEMPOTENCY_KEYS_FULL,
+                    "",
+                    shard.value(),
+                    shard
+                            + " has rejected writes within the last minute, because it has no room for their idempotency keys",
+                    List.of(WAIT, INSPECT)));
+        }
+        return findings;
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorate.statemachine.node.ops;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import io.quorate.statemachine.shard.health.ShardMetrics;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.RejectReason;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FailureFindingsTest {
+    private final ShardMetrics metrics = new ShardMetrics(new ShardId("s"));
+
+    private List<ClusterFinding> findings(long nowNanos) {
+        return FailureFindings.of(new NodeId("n1"), new ShardId("s"), metrics.failures(), nowNanos);
+    }
+
+    @Test
+    void checkpointsThatKeepFailingAreAFindingUntilOneSucceeds() {
+        Throwable failure = new UncheckedIOException("checkpoint failed", new IOException("a hard link to OPTIONS"));
+        metrics.failures().checkpointFailed(failure);
+        assertThat(findings(0)).isEmpty();
+
+        metrics.failures().checkpointFailed(failure);
+        assertThat(findings(0)).extracting(ClusterFinding::code).containsExactly(Code.CHECKPOINT_FAILING);
+        assertThat(findings(0).get(0).message()).contains("s on n1", "a hard link to OPTIONS");
+
+        metrics.checkpointed(1);
+        assertThat(findings(0)).isEmpty();
+    }
+
+    @Test
+    void aRejectedIdempotencyKeyIsAFindingForAMinute() {
+        long before = System.nanoTime();
+        metrics.rejected(RejectReason.IDEMPOTENCY_KEY_REUSED);
+        assertThat(findings(before)).isEmpty();
+
+        metrics.rejected(RejectReason.TOO_MANY_IDEMPOTENCY_KEYS);
+        assertThat(findings(before)).extracting(ClusterFinding::code).containsExactly(Code.IDEMPOTENCY_KEYS_FULL);
+        assertThat(findings(System.nanoTime() + Duration.ofMinutes(1).toNanos()))
+                .isEmpty();
+    }
+}

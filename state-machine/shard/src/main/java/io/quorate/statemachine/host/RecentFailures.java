@@ -1,0 +1,47 @@
+package io.quorate.statemachine.host;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The failures of a replica that need an operator although it keeps serving. Times are nanoseconds of one monotonic clock. Thread-safe. */
+public final class RecentFailures {
+    /** One checkpoint may fail because a received snapshot replaces the state just then. */
+    private static final int CHECKPOINTS_IN_A_ROW = 2;
+
+    private static final long REJECTION_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private int failedCheckpoints;
+    private String checkpointError = "";
+    private OptionalLong keyRejectedNanos = OptionalLong.empty();
+
+    public synchronized void checkpointMade() {
+        failedCheckpoints = 0;
+    }
+
+    public synchronized void checkpointFailed(Throwable cause) {
+        failedCheckpoints++;
+        Throwable root = cause;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        checkpointError = root.toString();
+    }
+
+    /** Returns why checkpoints keep failing, if they do. */
+    public synchronized Optional<String> checkpointProblem() {
+        return failedCheckpoints < CHECKPOINTS_IN_A_ROW
+                ? Optional.empty()
+                : Optional.of("its checkpoints keep failing, so its log grows: " + checkpointError);
+    }
+
+    /** Notes that a write was rejected because the shard has no room for its idempotency key. */
+    public synchronized void keyRejected(long nowNanos) {
+        keyRejectedNanos = OptionalLong.of(nowNanos);
+    }
+
+    /** Returns whether that has happened within the last minute. */
+    public synchronized boolean rejectsKeys(long nowNanos) {
+        return keyRejectedNanos.isPresent() && nowNanos - keyRejectedNanos.getAsLong() < REJECTION_NANOS;
+    }
+}

@@ -1,0 +1,37 @@
+package io.quorate.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.simulation.PatchedBuild.Patch;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each case makes the cluster call something healthy that is not, and expects the test of that rule to fail at an assertion. */
+@Tag("chaos")
+class PlantedHealthBugsTest {
+    @ParameterizedTest(name = "{0}: {4}")
+    @CsvSource(delimiter = '#', textBlock = """
+            cluster.metadata.ShardRecord # declared.given(members) # DeclaredVoters.NONE # cluster.metadata.DeclaredVotersTest \
+                # aVacancyOutlastsOtherChangesOfTheRecordAndEndsWithAnyNewVoter
+            cluster.controller.RosterOperations # orElse(wiped) # orElse(false) # cluster.controller.RosterLossesTest \
+                # aCallerOfAnEarlierReleaseCausesAFindingOnlyWhereTheDiskIsGone
+            stripe.ChunkHealth # && removed.test(node) # && false # stripe.ChunkHealthTest # aRemovedNodeCannotReturnWithItsChunks
+            node.ops.ReceiverHealth # now.problem().isPresent() # now.failures() > 0 # node.ops.ReceiverHealthTest \
+                # aReceiverThatHasNotAnsweredThisLeaderDoesNotCountAlthoughNothingHasFailed
+            node.watch.LossReports # boolean saved = save(); # boolean saved = true; # node.watch.LossReportsTest \
+                # aLossThatTheMetadataHasNotTakenSurvivesARestartUntilItIsWithdrawn
+            """)
+    void theBugIsCaught(
+            String patched, String before, String after, String test, String method, @TempDir Path directory)
+            throws IOException, InterruptedException {
+        String prefix = "io.quorate.statemachine.";
+        Patch bug = Patch.ofMain("state-machine/node", prefix + patched, before, after);
+
+        assertThat(new PatchedTestRun("state-machine/node", prefix + test).failureOf(method, bug, directory))
+                .contains("Assertion");
+    }
+}
