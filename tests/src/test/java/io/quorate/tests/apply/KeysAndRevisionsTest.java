@@ -444,6 +444,23 @@ class KeysAndRevisionsTest {
     }
 
     @Test
+    void theRestoreOfAnOlderCopyRaisesTheLevelInTheSameEntry() {
+        Replica old = new Replica(VersionSupport.EMBEDDING, false);
+        old.write();
+        Replica standby = old.copy();
+        Replica restored = old.copy().promoted(NOON);
+        assertThat(restored.last()).isEqualTo(new Lsn(2));
+        long version = restored.write();
+        restored.shipTo(standby);
+        for (Replica replica : List.of(restored.restart(), standby.restart())) {
+            assertThat(replica.machine.versions().featureLevel()).isEqualTo(VersionSupport.OWNERSHIP);
+            assertThat(replica.get(KEY).orElseThrow().version())
+                    .isEqualTo(version)
+                    .isGreaterThan(3);
+        }
+    }
+
+    @Test
     void formatsStayAsTheyWereWritten() {
         String rule = "066c6f77" + "02" + "04066c6f770868696768" + "01" + "040002";
         String clock = "0006ba20a332d000";

@@ -10,6 +10,7 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.VersionSupport;
@@ -297,6 +298,9 @@ public final class BatchSequencer {
      * objects, whose chunks it may remove at any time.
      */
     private ApplyResult replaySystem(LogEntry entry) {
+        if (entry.kind() == EntryKind.PROMOTE) {
+            raiseIfStamped(entry);
+        }
         boolean isOfGroup = entry.kind() == EntryKind.SLOT || entry.kind() == EntryKind.STRIPE;
         boolean isOfPrimary = entry.kind() == EntryKind.PROMOTE || isOfGroup && followed.isStandby();
         return isOfPrimary ? ApplyResult.OK : applySystem(entry);
@@ -311,6 +315,7 @@ public final class BatchSequencer {
             return versions.raise(entry.lsn(), record.payload());
         }
         if (record.kind() == EntryKind.PROMOTE) {
+            raiseIfStamped(entry);
             followed.promote(entry);
             Inheritance.in(entry.payload()).slots().forEach(slot -> slots.inherit(slot, entry.lsn()));
             return ApplyResult.OK;
@@ -339,6 +344,15 @@ public final class BatchSequencer {
             throw new AssertionError("unhandled: " + record.kind());
         }
         return ApplyResult.OK;
+    }
+
+    /** A restore of an older copy gets its numbering and the feature level for that in one entry. */
+    private void raiseIfStamped(LogEntry promotion) {
+        LogVersions now = versions.current();
+        if (now.featureLevel() < VersionSupport.OWNERSHIP
+                && Inheritance.in(promotion.payload()).stamp().isPresent()) {
+            versions.raise(promotion.lsn(), new LogVersions(VersionSupport.OWNERSHIP, now.applyVersion()).encode());
+        }
     }
 
     private ApplyResult openSession(LogEntry entry) {

@@ -13,7 +13,8 @@ import java.util.UUID;
 /**
  * What a standby takes over with the entry that promotes it, so that no write and no timer comes first. From feature level 9 on, it may
  * follow the payload of {@link FollowedLog#promotion}: u8 version 1, a list of slots, and an optional {@link KeyShare}.
- * Version 2, from level 10 on, adds an optional {@link OwnedKeys.Rule} and an optional stamp: u64 clock, and a flag if it renumbers.
+ * Version 2, from level 10 on, adds an optional {@link OwnedKeys.Rule} and an optional stamp: u64 clock, and a flag if it renumbers. A stamp
+ * raises a lower feature level to 10.
  *
  * @param slots the slots to create
  * @param timers in a split, the keys whose pending timers this half fires

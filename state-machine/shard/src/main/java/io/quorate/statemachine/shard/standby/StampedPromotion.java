@@ -12,7 +12,6 @@ import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.Numbering;
 import java.time.Duration;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -32,15 +31,13 @@ record StampedPromotion(ShardContext shard, ShardAppends appends) {
             return appends.appendInternal(plain, timeout);
         }
         // Like a new shard, one that is restored from an older copy gets the level if all its members have it.
+        // The stamp raises it.
         LogVersions raised = new LogVersions(
                 VersionSupport.OWNERSHIP, shard.state().facts().versions().applyVersion());
         return new VersionAgreement(shard)
                 .survey()
-                .thenCompose(survey -> survey.objections(raised).isEmpty()
-                        ? appends.appendInternal(
-                                List.of(renumbering(true), LogRecord.sessionless(EntryKind.VERSIONS, raised.encode())),
-                                timeout)
-                        : appends.appendInternal(plain, timeout));
+                .thenCompose(survey -> appends.appendInternal(
+                        survey.objections(raised).isEmpty() ? renumbering(true) : plain, timeout));
     }
 
     /** Returns the record for a log that has all entries of its predecessor. Its revisions continue. */

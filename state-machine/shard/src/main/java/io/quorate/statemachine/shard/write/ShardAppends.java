@@ -218,23 +218,6 @@ public final class ShardAppends {
         return outcome;
     }
 
-    /** Appends records of the log's own with nothing between them, and returns the outcome of the first once all have ended. */
-    public CompletableFuture<AppendOutcome> appendInternal(List<LogRecord> records, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
-        List<PendingAppend> appends = new ArrayList<>();
-        for (LogRecord record : records) {
-            CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
-            outcomes.add(outcome);
-            appends.add(
-                    new PendingAppend(record, WriteConcern.MAJORITY, deadline, (at, how) -> outcome.complete(how), 0));
-        }
-        enqueue(appends, refusal(records.subList(0, 1)));
-        return outcomes.stream()
-                .reduce((first, next) -> first.thenCombine(next, (own, other) -> own))
-                .orElseThrow();
-    }
-
     /** A quorum of more voters than there are cannot be had: better said before anything is logged. */
     private Optional<Rejected> tooWide(WriteConcern concern) {
         if (!(concern instanceof WriteConcern.Quorum quorum) || !shard.leads()) {
